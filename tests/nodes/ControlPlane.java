@@ -143,6 +143,7 @@ public final class ControlPlane {
                     .ifPresent(
                             data ->
                                     Stream.of(backup(data, cloud.clock().now()))
+                                            .map(machines.names::in)
                                             .forEach(cloud::put));
         }
     }

@@ -3,9 +3,6 @@ package nodes;
 import image.KeyCopy;
 import image.KubeSystem;
 
-import practice.StateStore;
-import practice.Worlds;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +79,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         for (String etcd : SimulatedNodes.ETCDS) {
             Consumer<String> ofEtcd = line -> out.accept(etcd + "." + line);
             WITHOUT_POD.forEach(ofEtcd);
-            ofManager(etcd, host.pod(etcd), ofEtcd);
+            ofManager(etcd, host, ofEtcd);
             machines.member(etcd, node).ifPresent(member -> ofMember(member, ofEtcd));
         }
     }
@@ -129,14 +126,15 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         }
     }
 
-    private static void ofManager(String etcd, Host.Pod pod, Consumer<String> out) {
+    private static void ofManager(String etcd, Host host, Consumer<String> out) {
+        Host.Pod pod = host.pod(etcd);
         if (!pod.isStopped) {
             List.of("manager=" + (33 + pod.starts), "manifest=yes").forEach(out);
         }
         if (!pod.lacksManifest) {
-            out.accept("store=" + StateStore.backups(Worlds.CLUSTER, etcd));
+            out.accept("store=" + host.names.backupStore(etcd));
             out.accept("cluster-name=" + Member.clusterName(etcd));
-            out.accept("dns-suffix=.internal." + Worlds.CLUSTER);
+            out.accept("dns-suffix=.internal." + host.names.cluster());
             List.of("peer", "client", "quarantine-client")
                     .forEach(kind -> out.accept(kind + "-urls=https://__name__:2380"));
         }

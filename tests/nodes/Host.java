@@ -65,6 +65,12 @@ public final class Host {
 
     private final Map<String, Pod> pods = new HashMap<>();
 
+    final Names names;
+
+    Host(Names names) {
+        this.names = names;
+    }
+
     public Pod pod(String etcd) {
         return pods.computeIfAbsent(etcd, any -> new Pod());
     }

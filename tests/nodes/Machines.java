@@ -24,6 +24,8 @@ final class Machines {
     /** The volumes with data on which etcd-manager has run mkfs. */
     final Set<String> formatted = new HashSet<>();
 
+    final Names names;
+
     private final RestoreFixture account;
     private final Volumes volumes;
     private final Map<String, Host> hosts = new HashMap<>();
@@ -31,7 +33,8 @@ final class Machines {
     private List<World.Instance> running = List.of();
     private List<Member> members = List.of();
 
-    Machines(RestoreFixture account, Volumes volumes) {
+    Machines(RestoreFixture account, Volumes volumes, Names names) {
+        this.names = names;
         this.account = account;
         this.volumes = volumes;
     }
@@ -77,7 +80,7 @@ final class Machines {
     }
 
     Host host(String node) {
-        return hosts.computeIfAbsent(node, any -> new Host());
+        return hosts.computeIfAbsent(node, any -> new Host(names));
     }
 
     List<String> controlPlane() {
@@ -147,7 +150,7 @@ final class Machines {
 
     /** A failed volume that EC2 has not detached keeps its device name. */
     private String freeDevice(String etcd, String node) {
-        List<String> names =
+        List<String> devices =
                 new ArrayList<>(
                         List.of(
                                 etcd.equals("main") ? "/dev/xvdy" : "/dev/xvdz",
@@ -155,8 +158,8 @@ final class Machines {
                                 "/dev/xvdq"));
         account.cloud().volumes().stream()
                 .filter(volume -> volume.attachedTo().equals(node))
-                .forEach(volume -> names.remove(volume.device()));
-        return names.get(0);
+                .forEach(volume -> devices.remove(volume.device()));
+        return devices.get(0);
     }
 
     /** A volume that still hangs, or is ruined, does not mount. */

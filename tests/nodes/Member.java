@@ -1,7 +1,6 @@
 package nodes;
 
 import practice.VolumeFailure;
-import practice.Worlds;
 
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +72,6 @@ public record Member(
 
     String peerUrl(String member) {
         return "https://%s-%s.internal.%s:2380"
-                .formatted(clusterName(etcd), member, Worlds.CLUSTER);
+                .formatted(clusterName(etcd), member, host.names.cluster());
     }
 }

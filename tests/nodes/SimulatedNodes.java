@@ -63,8 +63,12 @@ public final class SimulatedNodes implements NodeCommands, RecoveryRules.Witness
      * @param volumes those that the account's cloud was started with
      */
     public SimulatedNodes(RestoreFixture account, Volumes volumes) {
+        this(account, volumes, Names.SAMPLE);
+    }
+
+    public SimulatedNodes(RestoreFixture account, Volumes volumes, Names names) {
         this.volumes = volumes;
-        machines = new Machines(account, volumes);
+        machines = new Machines(account, volumes, names);
         plane = new ControlPlane(machines, account.cloud());
         stored = new RecordsAndLocks(account.cloud().clock());
         waits = new Waits(machines, plane);
