@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 public enum TestPart {
     COMMANDS(
             Pace.PER_CORE,
-            "aws cluster command docs incidents released report restore scripts steps store"
-                    + " support"),
+            "advice aws cluster command docs incidents released report restore scripts steps"
+                    + " store support"),
     INSPECT(Pace.PER_CORE, "etcd image inspect RestoreObjectsTest"),
     SCHEDULE(
             Pace.PER_CORE,

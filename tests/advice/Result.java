@@ -1,0 +1,71 @@
+package advice;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import support.Harness;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What one command came to.
+ *
+ * @param denied the AWS calls that its policy did not allow
+ */
+record Result(Harness.Ran ran, JsonNode report, List<String> denied) {
+    /** Room for what is worth saying: the rule for Glacier, and the volumes in the Recycle Bin. */
+    private static final int MORE_WORDS = 150;
+
+    /** Following our advice never makes a result worse. */
+    void assertNoWorseThan(Result bare) {
+        String shown = ran.shown().substring(0, Math.min(6000, ran.shown().length()));
+        assertAll(
+                shown + "\nIn the bare account:\n" + bare.ran.out(),
+                () -> assertEquals(List.of(), denied, "denied calls"),
+                () -> assertEquals(bare.ran.code(), ran.code(), "exit code"),
+                () -> assertEquals(bare.recoveryPoint(), recoveryPoint(), "recovery point"),
+                () -> assertEquals(bare.lostCopies(), lostCopies(), "copies with later writes"),
+                () ->
+                        assertTrue(
+                                words() <= bare.words() + MORE_WORDS,
+                                words() + " words instead of " + bare.words()),
+                () ->
+                        assertTrue(
+                                problems() <= bare.problems() + 8,
+                                problems() + " problems instead of " + bare.problems()));
+    }
+
+    /** Unlike lines, words do not depend on the length of names. */
+    private int words() {
+        return ran.out().split("\\s+").length;
+    }
+
+    private int problems() {
+        return report.get("problems").size();
+    }
+
+    private List<String> recoveryPoint() {
+        if (report.has("recovery_points")) {
+            return List.of(report.at("/recovery_points/0/name").asText());
+        }
+        List<String> point = new ArrayList<>(report.findValuesAsText("point_at"));
+        point.addAll(report.findValuesAsText("data_loss"));
+        for (JsonNode copy : report.path("data_copies")) {
+            if (copy.get("used").asBoolean()) {
+                point.add(copy.get("name").asText());
+            }
+        }
+        return point;
+    }
+
+    /** Without the members' own volumes, which only a Recycle Bin can still offer. */
+    private List<String> lostCopies() {
+        List<String> names = report.path("excluded_copies").findValuesAsText("name");
+        List<String> own = Team.BARE.world().volumes().stream().map(v -> v.id()).toList();
+        return names.stream().filter(name -> !own.contains(name)).limit(10).toList();
+    }
+}
