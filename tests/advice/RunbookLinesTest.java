@@ -82,9 +82,16 @@ class RunbookLinesTest {
     @Tag("slow")
     @Test
     void a_confirmed_export_ends_as_with_full_access() {
-        a_line_ends_as_with_full_access(
+        RunbookLine line =
                 new RunbookLine(
-                        "inspect-snapshot --set $SET --etcd main --export $BACKUP_STORE --yes"));
+                        "inspect-snapshot --set $SET --etcd main --export $BACKUP_STORE --yes");
+
+        Result advised = run(line, Team.ADVISED);
+
+        advised.assertNoWorseThan(run(line, Team.BARE));
+        assertEquals(
+                List.of("done", "done"),
+                advised.report().get("changes").findValuesAsText("status"));
     }
 
     @Test
@@ -107,6 +114,10 @@ class RunbookLinesTest {
                 String restore = "restore-volume --etcd main --set $SET --yes";
                 Result restored = account.run(new RunbookLine(restore).words(values));
                 assertEquals(0, restored.ran().code(), restored.ran().shown());
+            }
+            if (line.text().contains("--stage rest")) {
+                Stream.of("a", "b", "c")
+                        .forEach(zone -> account.nodes.launch(Worlds.REGION + zone));
             }
             if (line.text().contains("--abort")) {
                 interruptGoBack(account, values);
