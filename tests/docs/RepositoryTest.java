@@ -87,7 +87,7 @@ public class RepositoryTest {
                     "image.", "command.", "change.", "picocli."),
             "scripts/recovery/state", List.of("java.", "com.google.protobuf.", "restore.", "cluster.", "sets.", "store.", "report.", "image.", "com.fasterxml.jackson."),
             // The audit checks a choice, so it must not know the steps or the plan.
-            "scripts/recovery/audit", List.of("java.", "cluster.", "restore.RolledBackData", "store.", "scripts.recovery.state."),
+            "scripts/recovery/audit", List.of("java.", "cluster.", "sets.", "restore.RolledBackData", "store.", "scripts.recovery.state."),
             "scripts/recovery/plan", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "store.", "image.",
                     "scripts.recovery.state.", "scripts.recovery.audit."),
             "scripts/recovery/nodes", List.of("java.", "image.", "cluster.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
