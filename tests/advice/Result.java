@@ -17,12 +17,16 @@ import java.util.List;
  * @param denied the AWS calls that its policy did not allow
  */
 record Result(Harness.Ran ran, JsonNode report, List<String> denied) {
-    /** Room for what is worth saying: the rule for Glacier, and the volumes in the Recycle Bin. */
-    private static final int MORE_WORDS = 150;
+    /** Room for what is worth saying: the rule for Glacier, and the earlier export. */
+    private static final int MORE_WORDS = 80;
+
+    /** The same for each of the members' volumes that the Recycle Bin can bring back. */
+    private static final int WORDS_PER_VOLUME = 50;
 
     /** Following our advice never makes a result worse. */
     void assertNoWorseThan(Result bare) {
         String shown = ran.shown().substring(0, Math.min(6000, ran.shown().length()));
+        int room = MORE_WORDS + WORDS_PER_VOLUME * recoverableVolumes();
         assertAll(
                 shown + "\nIn the bare account:\n" + bare.ran.out(),
                 () -> assertEquals(List.of(), denied, "denied calls"),
@@ -31,7 +35,7 @@ record Result(Harness.Ran ran, JsonNode report, List<String> denied) {
                 () -> assertEquals(bare.lostCopies(), lostCopies(), "copies with later writes"),
                 () ->
                         assertTrue(
-                                words() <= bare.words() + MORE_WORDS,
+                                words() <= bare.words() + room,
                                 words() + " words instead of " + bare.words()),
                 () ->
                         assertTrue(
@@ -42,6 +46,11 @@ record Result(Harness.Ran ran, JsonNode report, List<String> denied) {
     /** Unlike lines, words do not depend on the length of names. */
     private int words() {
         return ran.out().split("\\s+").length;
+    }
+
+    private int recoverableVolumes() {
+        List<String> hints = report.get("problems").findValuesAsText("hint");
+        return (int) hints.stream().filter(hint -> hint.contains("restore-volume-from")).count();
     }
 
     private int problems() {
