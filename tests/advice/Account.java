@@ -65,12 +65,14 @@ final class Account implements AutoCloseable {
     final Team team;
     final RestoreFixture aws;
     final SimulatedNodes nodes;
+    final Deployment stack;
     private final Volumes volumes = new Volumes();
     private final Path home;
 
     Account(Team team, Path folder) {
         assumeTrue(PracticeFixture.isInstalled("mkfs.ext4"), "mkfs.ext4 is not installed");
         this.team = team;
+        stack = team.stack();
         home = assertDoesNotThrow(() -> Files.createTempDirectory(folder, "home"));
         Settings settings =
                 RestoreFixture.quick()
@@ -223,7 +225,6 @@ final class Account implements AutoCloseable {
     }
 
     Map<String, Deployment.Run> runJobs(String names) {
-        Deployment stack = team.stack();
         Cloud cloud = aws.cloud();
         return stack.jobs().stream()
                 .filter(job -> job.name().matches(names))

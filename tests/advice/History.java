@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 final class History {
     /** Just after the daily pruning, so that no snapshot or backup is later than its deletions. */
-    static final Instant NOW = Instant.parse("2026-05-05T04:55:00Z");
+    static final Instant NOW = Instant.parse("2026-05-05T03:30:00Z");
 
     static final Duration BIN_KEEPS = Duration.ofDays(7);
 
@@ -44,6 +44,7 @@ final class History {
     private static final int BUSY_DAYS = 8;
 
     private static final Instant MIDNIGHT = Instant.parse("2026-05-05T00:00:00Z");
+    private static final Instant UPGRADE = MIDNIGHT.minus(Duration.ofDays(3));
     private static final List<String> REGIONS = List.of(Worlds.REGION, Team.BACKUP_REGION);
     private static final FutureTask<History> LIVED = new FutureTask<>(History::create);
 
@@ -66,7 +67,7 @@ final class History {
         History history = new History();
         PracticeClock clock = PracticeClock.manual(MIDNIGHT.minus(Duration.ofDays(64)));
         try (Cloud cloud = Cloud.start(Team.ADVISED.world(), RestoreFixture.quick().clock(clock))) {
-            history.live(cloud, Team.ADVISED.stack());
+            history.live(cloud);
         }
         return history;
     }
@@ -90,13 +91,15 @@ final class History {
                 .toList();
     }
 
-    private void live(Cloud cloud, Deployment stack) {
+    private void live(Cloud cloud) {
         World world = Team.ADVISED.world();
-        List<Deployment.Job> jobs = stack.jobs();
+        Deployment released = Team.releasedStack();
+        Deployment upgraded = Team.ADVISED.stack();
         for (Instant hour = cloud.clock().now();
                 hour.isBefore(NOW);
                 hour = hour.plusSeconds(3600)) {
-            for (Deployment.Job job : jobs) {
+            Deployment stack = hour.isBefore(UPGRADE) ? released : upgraded;
+            for (Deployment.Job job : stack.jobs()) {
                 Instant at = hour.plus(Duration.ofMinutes(job.minute()));
                 if (isDue(job, at)) {
                     cloud.clock().advanceTo(at);

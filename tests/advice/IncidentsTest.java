@@ -13,12 +13,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import year.Deployment;
+import year.Inbox;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.Month;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** In an incident, a team that has followed our advice is no worse off than one that has not. */
 class IncidentsTest {
@@ -92,22 +99,47 @@ class IncidentsTest {
         return List.of("recover", "--yes", "--plan", plan.report().get("plan_id").asText());
     }
 
-    @Tag("ci")
+    /** The rule for Glacier keeps the advised team's alarm for any danger on. */
+    @Tag("slow")
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TWO_VOLUMES_DELETED"})
-    void the_same_checks_of_the_schedule_fail(Incident incident) {
-        try (Account bare = after(incident, Team.BARE);
-                Account advised = after(incident, Team.ADVISED)) {
-            Map<String, Deployment.Run> expected = bare.runChecks();
-            for (Map.Entry<String, Deployment.Run> check : advised.runChecks().entrySet()) {
-                Deployment.Run run = check.getValue();
-                Optional<String> error =
-                        Optional.ofNullable(expected.get(check.getKey()))
-                                .flatMap(Deployment.Run::error);
-                assertEquals(error.isPresent(), run.error().isPresent(), run.log());
-                assertFalse(run.log().contains("_UNREAD"), run.log());
-            }
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TWO_VOLUMES_DELETED")
+    void the_same_emails_arrive(Incident incident) {
+        Set<String> expected = emailsAfter(incident, Team.BARE);
+        Set<String> emails = emailsAfter(incident, Team.ADVISED);
+        assertEquals(expected.isEmpty(), emails.isEmpty(), expected.toString());
+        expected.remove("DangerAlarm");
+        emails.remove("DangerAlarm");
+        assertEquals(expected, emails);
+    }
+
+    @Tag("ci")
+    @Test
+    void a_lost_quorum_sends_an_email_of_its_own() {
+        assertEquals(
+                Set.of("VolumesAlarm", "MainLostAlarm"),
+                emailsAfter(Incident.TWO_VOLUMES_DELETED, Team.ADVISED));
+    }
+
+    /** Returns the alarms that send them. */
+    private Set<String> emailsAfter(Incident incident, Team team) {
+        try (Account account = new Account(team, folder)) {
+            account.runChecks()
+                    .forEach((job, run) -> assertEquals(Optional.empty(), run.error(), job));
+            account.stack.inbox().read();
+            incident.happenTo(account);
+            account.runChecks()
+                    .forEach((job, run) -> assertFalse(run.log().contains("_UNREAD"), run.log()));
+            return account.stack.inbox().read().stream()
+                    .map(Inbox.Email::alarm)
+                    .collect(Collectors.toCollection(TreeSet::new));
         }
+    }
+
+    @Tag("ci")
+    @Test
+    void the_monthly_snapshot_set_has_survived_the_upgrade() {
+        Instant oldest = History.get().times().get(0);
+        assertEquals(Month.MARCH, oldest.atZone(ZoneOffset.UTC).getMonth());
     }
 
     @Tag("slow")

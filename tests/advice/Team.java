@@ -1,42 +1,51 @@
 package advice;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import nodes.Names;
 
 import practice.World;
 import practice.Worlds;
 
+import runbooks.ScheduleUpgrade;
+
+import support.Checkout;
 import support.Harness;
 
 import year.Deployment;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 
 /** How a team has set up its cluster and its schedule. */
 enum Team {
     /** It has only the snapshot sets and backups, and full access. */
-    BARE(Names.SAMPLE, "arn:aws:kms:eu-central-1:123456789012:alias/aws/ebs", ""),
+    BARE(Names.SAMPLE, "arn:aws:kms:eu-central-1:123456789012:alias/aws/ebs"),
 
     /** It has done all that the manual advises. */
     ADVISED(
             new Names(
                     "production-payments.eu-central-1.kops.platform.mycompany.tld",
                     "mycompany-platform-production-payments-kops-state-1234567890"),
-            Worlds.kmsKey(Worlds.REGION),
-            " --to-region eu-west-1 --kms-key " + Worlds.kmsKey("eu-west-1"));
+            Worlds.kmsKey(Worlds.REGION));
 
     static final String BACKUP_REGION = "eu-west-1";
-    private static final String RETENTION = "--keep-daily 10 --keep-monthly 9";
+
+    /** The advised team's stack, with --keep-daily 10, --keep-monthly 9 and copies. */
+    private static final Path RELEASED =
+            Checkout.root().resolve("tests/released/schedules/af995b8-long-names-stack.json");
+
+    private static final FutureTask<String> UPGRADED =
+            new FutureTask<>(() -> ScheduleUpgrade.template(RELEASED));
 
     final Names names;
     private final String key;
-    private final String copyOptions;
 
-    Team(Names names, String key, String copyOptions) {
+    Team(Names names, String key) {
         this.names = names;
         this.key = key;
-        this.copyOptions = copyOptions;
     }
 
     Map<String, String> variables() {
@@ -51,14 +60,21 @@ enum Team {
         return names.in(Worlds.named("three-masters")).withVolumes(v -> v.encryptedWith(key));
     }
 
-    /** The only source of the schedule's jobs and their roles. */
-    JsonNode template() {
-        String options = "--template " + RETENTION + copyOptions;
-        return Harness.scheduled(variables(), options.split(" ")).json();
+    /** What the last release deployed for the advised team. */
+    static Deployment releasedStack() {
+        return ADVISED.deployed(assertDoesNotThrow(() -> Files.readString(RELEASED)));
     }
 
+    /** The advised team has upgraded its stack as the runbook says. */
     Deployment stack() {
-        String template = template().toString().replace("${Cluster}", names.cluster());
-        return new Deployment(template, Worlds.REGION);
+        if (this == BARE) {
+            return deployed(Harness.scheduled(variables(), "--template").out());
+        }
+        UPGRADED.run();
+        return deployed(assertDoesNotThrow(() -> UPGRADED.get()));
+    }
+
+    private Deployment deployed(String template) {
+        return new Deployment(template, Worlds.REGION, names.cluster());
     }
 }

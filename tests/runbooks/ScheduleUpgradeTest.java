@@ -38,7 +38,6 @@ import java.util.stream.Stream;
 /** Deployed schedules keep their jobs and retention if the runbook's blocks are pasted. */
 @Tag("slow")
 class ScheduleUpgradeTest {
-    private static final String PAGE = "runbooks/upgrade-a-schedule.md";
     private static final String STACK = "CloudFormation stack";
     private static final String UNITS = "systemd";
     private static final String CRONJOBS = "Kubernetes CronJobs";
@@ -91,25 +90,8 @@ class ScheduleUpgradeTest {
 
     @BeforeEach
     void the_shell_has_the_values_of_another_cluster() {
-        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
         shell.put("KOPS_CLUSTER_NAME", "other.tld");
         shell.put("KOPS_STATE_STORE", "s3://other-store");
-    }
-
-    /** The blocks before the first section, and those of this one. */
-    private List<String> blocks(String heading) {
-        RunbookPage page = RunbookPage.read(PAGE);
-        return page.blocks().stream()
-                .filter(block -> List.of("", heading).contains(headingOf(page, block)))
-                .map(block -> block.text().replace("/etc/systemd/system", installed().toString()))
-                .toList();
-    }
-
-    private static String headingOf(RunbookPage page, RunbookPage.Block block) {
-        return page.lines().subList(0, block.end()).stream()
-                .filter(line -> line.startsWith("### "))
-                .reduce("### ", (first, later) -> later)
-                .substring(4);
     }
 
     /**
@@ -120,7 +102,8 @@ class ScheduleUpgradeTest {
     private Processes.Ended paste(String program, String heading, String name, String edit)
             throws Exception {
         String script =
-                (STUBS + String.join("\n", blocks(heading)))
+                (STUBS + ScheduleUpgrade.script(heading))
+                        .replace("/etc/systemd/system", installed().toString())
                         .replace("NAME=etcd-ops", "NAME=" + name)
                         .replace("&& read_options", "&& read_options\n" + edit)
                         .replace("$HOME", home.toString());
@@ -220,7 +203,7 @@ class ScheduleUpgradeTest {
                 " | .items[]? |= (tojson as $file | .metadata.annotations"
                         + "[\"kubectl.kubernetes.io/last-applied-configuration\"] = $file)";
         String script =
-                String.join("\n", blocks("")).replace("$HOME", home.toString())
+                ScheduleUpgrade.script("").replace("$HOME", home.toString())
                         + "\nNAME=prod EVIDENCE=$1 && jq \"$2\" \"$1/old\" > \"$1/deployed\" && compare";
 
         Processes.Ended ended =

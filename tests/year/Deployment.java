@@ -44,9 +44,13 @@ public final class Deployment {
     private final Inbox inbox;
 
     public Deployment(String template, String region) {
+        this(template, region, Worlds.CLUSTER);
+    }
+
+    public Deployment(String template, String region, String cluster) {
         this.region = region;
         String filledIn =
-                template.replace("${Cluster}", Worlds.CLUSTER)
+                template.replace("${Cluster}", cluster)
                         .replace("${AWS::Region}", region)
                         .replace("${AWS::Partition}", "aws")
                         .replaceAll(
@@ -56,7 +60,7 @@ public final class Deployment {
         } catch (IOException malformed) {
             throw new UncheckedIOException(malformed);
         }
-        inbox = new Inbox(resources, Worlds.CLUSTER);
+        inbox = new Inbox(resources, cluster);
     }
 
     public Inbox inbox() {
