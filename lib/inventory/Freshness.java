@@ -33,8 +33,18 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
     /** How many sets that do not count are worth a word. */
     public static final int SHOWN = 3;
 
-    /** A set that does not count. */
-    public record Passed(SnapshotSet set, ProblemCode code, String why) {
+    /** The calls that start a set take seconds, or minutes if EC2 throttles them. */
+    private static final Duration STARTING = Duration.ofMinutes(5);
+
+    /**
+     * A set that does not count.
+     *
+     * @param isUnderWay whether it is only not ready yet
+     */
+    public record Passed(SnapshotSet set, ProblemCode code, String why, boolean isUnderWay) {
+        Passed(SnapshotSet set, ProblemCode code, String why) {
+            this(set, code, why, set.verdict() == SnapshotSet.Verdict.PENDING);
+        }
     }
 
     /**
@@ -59,12 +69,19 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
                 return new Freshness(cluster, etcd, all, Optional.of(set), passed,
                         age.compareTo(maxAge) > 0 ? Optional.of(ProblemCode.STALE_SET) : Optional.empty(), proof, age);
             }
-            passed.add(against.get());
+            passed.add(isStarting(set, now) ? new Passed(set, ProblemCode.NO_SET, "is incomplete, but has just begun", true) : against.get());
         }
         ProblemCode why = passed.stream().map(Passed::code).filter(c -> c != ProblemCode.NO_SET).findFirst()
                 .orElse(ProblemCode.NO_SET);
         return new Freshness(cluster, etcd, all, Optional.empty(), passed, Optional.of(why), SetProof.UNREAD,
                 Duration.ZERO);
+    }
+
+    /** Whether snapshot-all may still add the snapshots that the set lacks. */
+    private static boolean isStarting(SnapshotSet set, Instant now) {
+        return set.verdict() == SnapshotSet.Verdict.INCOMPLETE && !set.isMarked() && !set.isMaybeEmpty()
+                && set.membersExpected().stream().anyMatch(member -> set.partsOf(member).isEmpty())
+                && now.isBefore(set.oldestStartAt().orElseThrow().plus(STARTING));
     }
 
     /** Why the set cannot be restored to these members; empty if it can. */
@@ -125,9 +142,9 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
         return SetFindings.failed(newer, stale.isPresent() ? Severity.ERROR : Severity.WARNING);
     }
 
-    /** Whether a newer set went wrong. A pending one is only not ready yet. */
+    /** Whether a newer set went wrong. */
     private boolean isTroubled() {
-        return passed.stream().anyMatch(p -> p.set.verdict() != SnapshotSet.Verdict.PENDING);
+        return passed.stream().anyMatch(p -> !p.isUnderWay);
     }
 
     private static String inWords(Duration age) {
