@@ -95,7 +95,7 @@ import store.StoreContents;
             "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:an etcd cluster has no such snapshot set, or fails --max-backup-age",
+            "20:an etcd cluster has no such snapshot set, or fails --max-backup-age; without --cluster, also if nodes run without volumes",
             "21:every etcd cluster has one, but snapshot start times differ by more than --max-skew, or a member could not start",
             "22:AWS API error, or the metrics could not be written",
             "130:interrupted"},
@@ -140,6 +140,8 @@ public final class VerifySnapshots extends ReportingCommand {
     private final List<Freshness> judged = new ArrayList<>();
     /** Those of which no volume is left, so that no new set can hold them. */
     private final List<Freshness> withoutVolumes = new ArrayList<>();
+    /** Without --cluster, those whose nodes run without any volume. No set can be taken of them, however fresh the last one is. */
+    private Set<String> lost = Set.of();
     /** By cluster. Empty without a state store. */
     private final Map<String, StoreContents> stored = new TreeMap<>();
     private List<NewestBackup> newestBackups = List.of();
@@ -169,13 +171,14 @@ public final class VerifySnapshots extends ReportingCommand {
         ops.names().clusters(seen, clusters, Copies.newestIfCopy(ofNamed).isEmpty());
         clusters.forEach(c -> ops.names().mustHaveTrace(seen.withSnapshots(ofNamed), c));
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
+        lost = isNamed ? Set.of() : new Clusters(seen).withOnlyNodes();
         Instant now = ops.now();
         ops.loader().checkClock(snapshots, now);
         Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
         // A key that KMS does not tell of is taken for usable: nobody needs kms:DescribeKey to look at sets.
         Set<String> unusable = new KeyStates(ops.session().connection()).unusable(snapshots.stream().map(Snapshot::kmsKey).toList()).keySet();
         for (String name : new TreeSet<>(Stream.concat(clusters.stream(), sets.keySet().stream()).toList())) {
-            judge(told(index, name), name, isNamed, sets.getOrDefault(name, List.of()), unusable, now);
+            judge(told(index, name), name, sets.getOrDefault(name, List.of()), unusable, now);
         }
         if (start.isAsked()) {
             judged.forEach(of -> of.counts().ifPresent(this::prove));
@@ -183,12 +186,13 @@ public final class VerifySnapshots extends ReportingCommand {
         BackupCheck backups = checkBackups(index);
         ResetWatch resets = checkResets(backups);
         Outcome outcome = report(clusters.size());
-        SetMetrics.Run run = new SetMetrics.Run(isNamed ? Optional.of(clusters.get(0)) : Optional.empty(), now, ops.report().dangers().size());
+        SetMetrics.Run run = new SetMetrics.Run(isNamed ? Optional.of(clusters.get(0)) : Optional.empty(), now,
+                ops.report().dangers().size() + lost.size());
         write(SetMetrics.of(ops.session().connection().region(), judged, newestBackups, resets.results(), run));
         if (backups.hasFailed()) {
             ops.report().next(Launcher.readLine("runbooks/scheduled-backups.md", "S3 backups have stopped", ops.console().env()));
         }
-        if (backups.hasFailed() || resets.hasFailed()) {
+        if (backups.hasFailed() || resets.hasFailed() || !lost.isEmpty()) {
             return Outcome.STALE;
         }
         return backups.isUnknown() && outcome != Outcome.STALE ? Outcome.UNKNOWN : outcome;
@@ -244,14 +248,18 @@ public final class VerifySnapshots extends ReportingCommand {
                 etcds.programs(ops.console().env()), PrivateFolder.parent(ops.console().env()), ops.stop()::isAsked, ops::say);
     }
 
-    /** Sets are judged by today's members. Where no volume shows these, the sets are judged only if the cluster was named. */
-    private void judge(Clusters index, String name, boolean isNamed, List<SnapshotSet> sets, Set<String> unusable, Instant now) {
+    /** Sets are judged by today's members. Where no volume shows these, the sets are judged only if the cluster was named, is lost, or runs elsewhere. */
+    private void judge(Clusters index, String name, List<SnapshotSet> sets, Set<String> unusable, Instant now) {
+        List<Snapshot> ofSets = sets.stream().flatMap(set -> set.parts().stream()).map(SnapshotSet.Part::snapshot).toList();
+        // The volumes that a drill has left in a backup region say nothing about the cluster.
+        boolean isDrill = index.names().contains(name) && index.facts().nodes(name).isEmpty() && Copies.newestIfCopy(ofSets).isPresent();
+        boolean needsSets = ops.scope().cluster().isPresent() || lost.contains(name) || isDrill;
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, ops.scope().generation(), ops.scope().etcds()));
         // One that has no volume left may have been given up on purpose.
-        volumes.removeIf(etcd -> etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
+        volumes.removeIf(etcd -> isDrill || etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
         volumes.forEach(e -> members.put(e.etcd(), e.membersExpected()));
-        if (volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
+        if (lost.contains(name) || volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
             ops.report().next(ops.commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
         }
         Set<String> removed = ops.scope().etcds().isEmpty() ? RemovedEtcds.of(index, name, volumes, sets) : Set.of();
@@ -265,7 +273,7 @@ public final class VerifySnapshots extends ReportingCommand {
                 + " counts as removed, because the spec, a tag or the latest copies say so. Its snapshot sets were skipped", "")));
         members.forEach((etcd, today) -> {
             List<SnapshotSet> all = sets.stream().filter(s -> s.etcd().equals(etcd)).toList();
-            if (!today.isEmpty() || isNamed) {
+            if (!today.isEmpty() || needsSets) {
                 Freshness freshness = Freshness.of(name, etcd, today, all, unusable, inspection::proof, maxAge, now);
                 judged.add(freshness);
                 if (today.isEmpty() && !all.isEmpty() && freshness.stale().isPresent()) {
@@ -277,8 +285,7 @@ public final class VerifySnapshots extends ReportingCommand {
             }
         });
         List<String> left = members.keySet().stream().filter(etcd -> !members.get(etcd).isEmpty()).toList();
-        if (!withoutVolumes.isEmpty()) {
-            List<Snapshot> ofSets = sets.stream().flatMap(set -> set.parts().stream()).map(SnapshotSet.Part::snapshot).toList();
+        if (withoutVolumes.stream().anyMatch(gone -> gone.cluster().equals(name)) && !lost.contains(name)) {
             Copies.newestIfCopy(ofSets).filter(copy -> left.isEmpty())
                     .ifPresentOrElse(copy -> sayHowToCopy(name, copy), () -> sayHowToEnd(index, name, left));
         }
@@ -366,7 +373,7 @@ public final class VerifySnapshots extends ReportingCommand {
     private void sayWhatToTake() {
         Set<String> toTake = new TreeSet<>();
         for (Freshness of : judged) {
-            if (of.stale().isPresent() && !withoutVolumes.contains(of)) {
+            if (of.stale().isPresent() && !withoutVolumes.contains(of) && !lost.contains(of.cluster())) {
                 toTake.add(of.cluster());
             }
         }

@@ -258,6 +258,23 @@ public final class Clusters {
         return names;
     }
 
+    /** The clusters that have no etcd volume, although control-plane nodes of theirs are running. */
+    public SortedSet<String> withOnlyNodes() {
+        // A node that holds another cluster's volume may only have a mistyped tag.
+        Set<String> holders = new HashSet<>();
+        for (String cluster : names) {
+            volumes.get(cluster).forEach(volume -> volume.attachedTo().ifPresent(holders::add));
+        }
+        SortedSet<String> clusters = new TreeSet<>();
+        for (Instance node : facts.instances().values()) {
+            if (node.isRunning() && hasRole(node.tags()) && !holders.contains(node.id())) {
+                clusters.add(node.tags().getOrDefault(LiveTags.KUBERNETES_CLUSTER, ""));
+            }
+        }
+        clusters.removeIf(cluster -> cluster.isBlank() || names.contains(Characters.trimmed(cluster)));
+        return clusters;
+    }
+
     public boolean isHome(Volume volume, String cluster) {
         return cluster.equals(home.get(volume.id()));
     }

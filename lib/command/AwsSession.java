@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 /** The AWS connection of one run. It opens on first use, because some runs never call AWS. */
 public final class AwsSession {
     private final AwsOptions aws;
+    private final boolean coversAllClusters;
     private final Console console;
     private final Stop stop;
     private final Consumer<String> say;
@@ -26,6 +27,7 @@ public final class AwsSession {
 
     AwsSession(
             AwsOptions aws,
+            boolean coversAllClusters,
             Console console,
             Stop stop,
             Consumer<String> say,
@@ -33,6 +35,7 @@ public final class AwsSession {
             Consumer<String> onOtherIdentity) {
         this.onOtherIdentity = onOtherIdentity;
         this.aws = aws;
+        this.coversAllClusters = coversAllClusters;
         this.console = console;
         this.stop = stop;
         this.say = say;
@@ -48,7 +51,7 @@ public final class AwsSession {
     }
 
     public Ec2Queries queries() {
-        queries = queries == null ? new Ec2Queries(connection()) : queries;
+        queries = queries == null ? new Ec2Queries(connection(), coversAllClusters) : queries;
         return queries;
     }
 

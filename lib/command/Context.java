@@ -3,11 +3,11 @@ package command;
 import aws.Connection;
 import aws.Permissions;
 
+import cluster.Clusters;
 import cluster.Facts;
 import cluster.Generation;
 import cluster.Problem;
 import cluster.ProblemCode;
-import cluster.QuorumJudgement;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What one run of a command is handed: the console, the report, the scope and the connection to
@@ -38,10 +39,15 @@ public final class Context {
      */
     public record Scope(
             Optional<String> cluster, Set<String> etcds, Optional<Generation> generation) {
-        /** The named cluster, otherwise every cluster in the region. */
+        /** The named cluster, otherwise every cluster with volumes or running nodes. */
         public List<String> clusters(Facts facts) {
-            return cluster.map(List::of)
-                    .orElseGet(() -> List.copyOf(QuorumJudgement.clusters(facts)));
+            if (cluster.isPresent()) {
+                return List.of(cluster.get());
+            }
+            Clusters index = new Clusters(facts);
+            return Stream.concat(index.names().stream(), index.withOnlyNodes().stream())
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -142,6 +148,7 @@ public final class Context {
             session =
                     new AwsSession(
                             aws(),
+                            scope().cluster().isEmpty(),
                             console,
                             stop,
                             this::say,

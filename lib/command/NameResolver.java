@@ -96,7 +96,9 @@ public final class NameResolver {
             throw refuse.apply(List.of(problem), inNearestRegion(commands, region));
         }
         seenClusters = new Names(seen);
-        if (expectsVolumes && (clusters.isEmpty() || !seen.containsAll(clusters))) {
+        if (expectsVolumes && scope.cluster().isEmpty() && !clusters.isEmpty()) {
+            clusters.stream().filter(name -> !seen.contains(name)).forEach(this::reportOnlyNodes);
+        } else if (expectsVolumes && (clusters.isEmpty() || !seen.containsAll(clusters))) {
             if (!seen.isEmpty()) {
                 remedy =
                         "clusters in this region: " + seenClusters.nearestInWords(report.cluster());
@@ -105,6 +107,15 @@ public final class NameResolver {
         }
         mustBeKnown(scope.etcds(), facts, clusters);
         return clusters;
+    }
+
+    private void reportOnlyNodes(String cluster) {
+        String what =
+                "no etcd volumes found for %s in %s, but its control-plane nodes are running"
+                        .formatted(Characters.beside(cluster), report.region());
+        String hint =
+                "if you deleted the cluster intentionally, remove its nodes too. Otherwise, see runbooks/quorum-lost.md";
+        report.add(Problem.error(ProblemCode.CLUSTER_UNSEEN, cluster, what, hint));
     }
 
     private String inWords(List<String> clusters) {

@@ -75,11 +75,18 @@ public final class Ec2Queries implements ClusterSearch {
     private final Ec2Client ec2;
     private final Connection connection;
     private final String region;
+    private final boolean coversAllClusters;
     /** The result of the one complete search. Later changes are read by the ids of volumes and snapshots. */
     private volatile Optional<EtcdSnapshots> searched = Optional.empty();
     private volatile boolean hasSearchedLong;
 
     public Ec2Queries(Connection connection) {
+        this(connection, false);
+    }
+
+    /** @param coversAllClusters whether the facts must also show clusters of which only nodes are left */
+    public Ec2Queries(Connection connection, boolean coversAllClusters) {
+        this.coversAllClusters = coversAllClusters;
         ec2 = connection.forReading();
         this.connection = connection;
         region = connection.region();
@@ -196,10 +203,15 @@ public final class Ec2Queries implements ClusterSearch {
         Map<String, Snapshot> known = before.snapshots();
         Set<String> seen = new TreeSet<>(before.instances().keySet());
         etcd.forEach(volume -> volume.attachedTo().ifPresent(seen::add));
-        Map<String, Instance> instances = instances(seen);
         // The node of a volume that nobody holds may have moved to another zone. A node may also wait for a volume that is gone.
         boolean mayAnyNodeWait = etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd);
-        if (mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew)) {
+        Map<String, Instance> instances = new HashMap<>();
+        if (coversAllClusters) {
+            instances.putAll(byId(nodes(), Instance::id));
+            seen.removeAll(instances.keySet());
+        }
+        instances.putAll(instances(seen));
+        if (!coversAllClusters && (mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew))) {
             nodes().forEach(node -> instances.putIfAbsent(node.id(), node));
         }
         Map<String, Snapshot> snapshots = new HashMap<>(known);
@@ -484,7 +496,7 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private List<Instance> nodes() {
-        return instances("describing control-plane nodes in " + region,
+        return instances("describing instances in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
                 filter("instance-state-name", List.of("running")));
     }

@@ -144,7 +144,9 @@ public class VerifySnapshotsTest {
                         .ends(stale, "MEMBERS_CHANGED error", "MEMBERS_CHANGED error"),
                 row("no set at all", THREE).ends(stale, "NO_SET error", "NO_SET error"),
                 row("a region without any cluster", World.empty("empty", "", Worlds.REGION)).ends(stale, "CLUSTER_UNSEEN error"),
-                row("sets of a cluster that is gone", Worlds.fleet(2)).set("s1", "1H").later(VerifySnapshotsTest::withoutSecond)
+                row("sets of a cluster that is gone", Worlds.fleet(2)).set("s1", "1H")
+                        .later(world -> withoutSecond(world).withInstances(node -> node.tags().containsValue("k001.mycompany.tld")
+                                ? node.state("terminated") : node))
                         .ends(fresh, "CLUSTER_GONE note", "CLUSTER_GONE note", ok, ok),
                 row("the same, and the cluster is named", Worlds.fleet(2)).set("s1", "1H").with("--cluster", "k001.mycompany.tld")
                         .later(VerifySnapshotsTest::withoutSecond).ends(fresh, "CLUSTER_UNSEEN error", ok, ok),
