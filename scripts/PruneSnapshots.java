@@ -119,7 +119,7 @@ public final class PruneSnapshots extends ReportingCommand {
 
     @Option(names = "--only-copies",
             description = "delete only copies from another region or account, and refuse if the cluster runs here (default: only if it "
-                    + "has no volumes here, and its latest snapshot is a copy)")
+                    + "has no nodes here, and its latest snapshot is a copy)")
     private boolean onlyCopies;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
@@ -152,7 +152,7 @@ public final class PruneSnapshots extends ReportingCommand {
         String cluster = ops.namedCluster();
         boolean hasVolumes = QuorumJudgement.clusters(seen).contains(cluster);
         List<Snapshot> snapshots = isDeletedCluster ? List.of() : ops.session().queries().snapshotsOfCluster(cluster);
-        boolean hasOnlyCopies = !hasVolumes && Copies.newestIfCopy(snapshots).isPresent();
+        boolean hasOnlyCopies = Copies.newestIfCopy(snapshots).isPresent() && (!hasVolumes || seen.nodes(cluster).isEmpty());
         isBackupRegion = hasOnlyCopies || onlyCopies && !snapshots.isEmpty();
         List<String> clusters = ops.names().clusters(seen, !isBackupRegion);
         if (isDeletedCluster) {

@@ -3,12 +3,15 @@ package scripts.retention;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Times;
 import cluster.Verdict;
+import cluster.Volume;
 
 import inventory.Copies;
 import inventory.Freshness;
@@ -95,7 +98,8 @@ public final class RetentionPlanner {
      *     only this shows that the cluster is alive
      */
     public Retention ofLiveCluster(Duration maxAge) {
-        List<Problem> refusals = onlyCopies ? tracesInBackupRegion() : quorumsInDoubt();
+        List<Problem> refusals =
+                new ArrayList<>(onlyCopies ? tracesInBackupRegion() : quorumsInDoubt());
         applyPolicy();
         for (EtcdRetention etcd : current()) {
             Optional<EtcdCluster> here = onlyCopies ? Optional.empty() : judged(etcd.etcd());
@@ -122,6 +126,9 @@ public final class RetentionPlanner {
         }
         Map<String, List<SetReason>> reasons = reasons();
         keepUnassigned(reasons);
+        if (onlyCopies && refusals.isEmpty()) {
+            keepAllAfterRestore(reasons);
+        }
         reasons.forEach(
                 (set, ofSet) -> {
                     if (!ofSet.isEmpty() && SnapshotSet.isMarked(sets.get(set))) {
@@ -282,18 +289,48 @@ public final class RetentionPlanner {
         return refusals;
     }
 
+    /** The volumes of a finished restore are no reason to refuse, because a drill leaves them. */
     private List<Problem> tracesInBackupRegion() {
-        List<Problem> refusals = new ArrayList<>();
-        for (String trace : Clusters.traces(seen.facts, cluster).stream().limit(1).toList()) {
-            String why =
-                    "%s belongs to %s, so the cluster runs or is being restored in this region"
-                            .formatted(trace, cluster);
-            String hint =
-                    "after a failover, remove the old region's schedule. See"
-                            + " runbooks/cluster-deleted.md, The region is lost";
-            refusals.add(Problem.error(ProblemCode.QUORUM_IN_DOUBT, trace, why, hint));
+        for (String trace : Clusters.traces(seen.facts, cluster)) {
+            Optional<Volume> volume = seen.facts.volume(trace);
+            if (volume.isEmpty() || volume.get().hasTag(OwnTags.STATE, OwnTags.INERT)) {
+                String why =
+                        "%s belongs to %s, so the cluster runs or is being restored in this region"
+                                .formatted(trace, cluster);
+                String hint =
+                        "After a drill, keep the schedule, and remove the drill's nodes and volumes"
+                                + " from this region. Only after a real failover, remove the old"
+                                + " region's schedule. See runbooks/cluster-deleted.md, The region"
+                                + " is lost";
+                return List.of(Problem.error(ProblemCode.QUORUM_IN_DOUBT, trace, why, hint));
+            }
         }
-        return refusals;
+        return List.of();
+    }
+
+    /**
+     * A failover may need any copy. It looks like a drill, until a copy of later data shows that
+     * the cluster has gone on in its own region.
+     */
+    private void keepAllAfterRestore(Map<String, List<SetReason>> reasons) {
+        Instant latestCopy =
+                Times.latest(
+                                seen.snapshots.stream().filter(Copies::isCopy).toList(),
+                                Snapshot::startAt)
+                        .orElse(Instant.MIN);
+        Optional<Volume> restored =
+                Clusters.traces(seen.facts, cluster).stream()
+                        .flatMap(trace -> seen.facts.volume(trace).stream())
+                        .filter(volume -> !volume.createdAt().isBefore(latestCopy))
+                        .findFirst();
+        if (restored.isPresent()) {
+            String detail =
+                    restored.get().id()
+                            + " is newer than every copy, so a restore may be under way";
+            reasons.values().stream()
+                    .filter(List::isEmpty)
+                    .forEach(ofSet -> ofSet.add(new SetReason("recent restore", detail)));
+        }
     }
 
     private static Map<String, List<Snapshot>> bySet(List<Snapshot> snapshots) {
