@@ -93,6 +93,11 @@ import cluster.Clusters;
             "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-hourly 24 --keep-daily 7 --keep-weekly 5",
             "  ./jbang prune-snapshots --cluster k8s.mycompany.tld --keep-within 7d --yes --plan 3f9a1c2b77aa"})
 public final class PruneSnapshots extends ReportingCommand {
+    private static final Duration DEFAULT_RETRY = Duration.ofHours(1);
+
+    /** How long the check of a snapshot set holds while calls are throttled. */
+    private static final Duration CHECK_HOLDS = Duration.ofSeconds(30);
+
     @Mixin
     private ClusterOptions.NamedCluster clusterOptions;
 
@@ -123,7 +128,8 @@ public final class PruneSnapshots extends ReportingCommand {
     private boolean onlyCopies;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
-            description = "do not start deleting a snapshot set unless it can be finished within this time (default: no limit)")
+            description = "retry throttled calls for this long, and do not start deleting a snapshot set that would take longer "
+                    + "(default: retry for 1h; no other limit)")
     private Duration timeout;
 
     private Context ops;
@@ -147,6 +153,7 @@ public final class PruneSnapshots extends ReportingCommand {
     @Override
     protected Outcome run(Context context) {
         ops = context;
+        ops.session().connection().backoff().retryFor(timeout == null ? DEFAULT_RETRY : timeout);
         keep.ambiguity().ifPresent(ops.report()::add);
         Facts seen = ops.session().queries().facts();
         String cluster = ops.namedCluster();
@@ -261,6 +268,8 @@ public final class PruneSnapshots extends ReportingCommand {
         private Retention decided;
         private String set = "";
         private Instant begun;
+        private Instant checkedAt;
+        private int pausesBefore;
         private Duration longest = Duration.ZERO;
 
         private SetBySet(SnapshotPruner pruner, Retention decided, Facts facts, Supplier<Map.Entry<Facts, Retention>> anew) {
@@ -268,6 +277,7 @@ public final class PruneSnapshots extends ReportingCommand {
             this.anew = anew;
             decided.deleted().forEach((name, snapshots) -> snapshots.forEach(s -> setOf.put(s.id(), name)));
             rely(decided, facts);
+            pruner.checkBeforeMark(this::checkAgainIfOld);
         }
 
         private void rely(Retention decision, Facts facts) {
@@ -287,6 +297,17 @@ public final class PruneSnapshots extends ReportingCommand {
             }
             set = next;
             mustBeInTime();
+            check();
+        }
+
+        private void checkAgainIfOld() {
+            if (checkedAt.plus(CHECK_HOLDS).isBefore(ops.now())) {
+                check();
+            }
+        }
+
+        private void check() {
+            checkedAt = ops.now();
             List<Snapshot> snapshots = decided.toDelete(set);
             if (snapshots.isEmpty() || watch.change(snapshots, decided.needed()).isPresent()) {
                 Map.Entry<Facts, Retention> now = anew.get();
@@ -306,10 +327,13 @@ public final class PruneSnapshots extends ReportingCommand {
 
         private void mustBeInTime() {
             Instant now = ops.now();
-            if (begun != null) {
+            int pauses = ops.session().connection().backoff().pauses();
+            // A throttled set says little about the next, because the other runs end meanwhile.
+            if (begun != null && pauses == pausesBefore) {
                 longest = Collections.max(List.of(longest, Duration.between(begun, now)));
             }
             begun = now;
+            pausesBefore = pauses;
             if (timeout != null && now.plus(longest.multipliedBy(2)).isAfter(ops.report().startedAt().plus(timeout))) {
                 throw AwsFailure.outOfTime("deleting snapshot set " + set, "not enough time before --timeout, so it was left intact");
             }

@@ -74,6 +74,7 @@ public final class Connection {
     private final Optional<Endpoints.ProcessSettings> process;
     private final AwsCalls calls = new AwsCalls();
     private Stop stop = new Stop();
+    private Backoff backoff = new Backoff(stop, what -> { });
 
     private Connection(Caller caller, Transport transport, AwsCredentialsProvider credentials, Endpoints endpoints,
                        Optional<Endpoints.ProcessSettings> process) {
@@ -197,6 +198,7 @@ public final class Connection {
      */
     public Connection until(Stop request, Consumer<String> told) {
         stop = request;
+        backoff = new Backoff(request, told);
         calls.onSilence = told;
         return this;
     }
@@ -213,6 +215,10 @@ public final class Connection {
 
     public Stop stop() {
         return stop;
+    }
+
+    public Backoff backoff() {
+        return backoff;
     }
 
     public String region() {
@@ -275,7 +281,7 @@ public final class Connection {
         }
         try (StsClient sts = client(StsClient.builder(), variable, c -> c.retryStrategy(AwsRetryStrategy.doNotRetry())
                 .apiCallTimeout(Transport.CONNECT))) {
-            return ask("getting the account id", () -> sts.getCallerIdentity().account());
+            return askOnce("getting the account id", () -> sts.getCallerIdentity().account());
         } catch (AwsFailure untold) {
             return "";
         }
@@ -290,6 +296,11 @@ public final class Connection {
 
     /** @param doing what is being done and on which resource, such as "reading s3://kops-state" */
     public <T> T ask(String doing, Supplier<T> call) {
+        return backoff.get(() -> askOnce(doing, call));
+    }
+
+    /** The same without {@link Backoff}, for a call that is not worth a wait, or whose caller must check before it repeats it. */
+    public <T> T askOnce(String doing, Supplier<T> call) {
         return calls.make(doing, call, stop.clock(), caller);
     }
 

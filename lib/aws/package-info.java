@@ -1,5 +1,6 @@
 //SOURCES AwsFailure.java
 //SOURCES AwsSettings.java
+//SOURCES Backoff.java
 //SOURCES CaBundle.java
 //SOURCES CallLog.java
 //SOURCES Connection.java

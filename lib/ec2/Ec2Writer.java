@@ -25,6 +25,7 @@ import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import cluster.SnapshotRecord;
 import aws.AwsFailure;
+import aws.Backoff;
 import aws.Connection;
 import aws.Retries;
 
@@ -45,6 +46,10 @@ public final class Ec2Writer {
 
     public Stop stop() {
         return connection.stop();
+    }
+
+    public Backoff backoff() {
+        return connection.backoff();
     }
 
     /** All volumes of an instance at one instant, but for its boot volume and those named. */
@@ -180,13 +185,14 @@ public final class Ec2Writer {
         if (!SnapshotRecord.isOwn(seen) || !SnapshotRecord.isMarked(seen)) {
             throw AwsFailure.changedMeanwhile("deleting " + seen.id(), "it is not an etcd-ops snapshot that is marked for deletion");
         }
-        made("deleting " + seen.id(), () -> ec2.deleteSnapshot(r -> r.snapshotId(seen.id())));
+        // Deletions have their own rate limit. At a slower pace, the last of many runs would leave it unused.
+        connection.askOnce("deleting " + seen.id(), () -> ec2.deleteSnapshot(r -> r.snapshotId(seen.id())));
     }
 
     private <T> T made(String doing, Supplier<T> call) {
         pace.await();
         try {
-            return connection.ask(doing, call);
+            return connection.askOnce(doing, call);
         } catch (AwsFailure failure) {
             if (failure.isTooFast()) {
                 pace.slower();

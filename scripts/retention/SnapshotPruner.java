@@ -36,12 +36,18 @@ public final class SnapshotPruner implements ChangeMaker {
     private final Ec2Writer writer;
     private final Map<String, Snapshot> seen = new HashMap<>();
     private final List<PlannedChange> left;
+    private Runnable beforeMark = () -> { };
 
     public SnapshotPruner(List<PlannedChange> planned, Lookout lookout, Ec2Writer writer) {
         this.planned = planned;
         this.lookout = lookout;
         this.writer = writer;
         this.left = new ArrayList<>(planned);
+    }
+
+    /** @param check runs before each attempt to mark a set, and throws if the set must stay */
+    public void checkBeforeMark(Runnable check) {
+        beforeMark = check;
     }
 
     /** The changes that EC2 has not accepted yet. */
@@ -78,7 +84,10 @@ public final class SnapshotPruner implements ChangeMaker {
             return;
         }
         List<String> set = setOf(change.resource());
-        Retries.make(writer.stop(), () -> writer.tag(set, change.after()));
+        Retries.make(writer.stop(), () -> writer.backoff().run(() -> {
+            beforeMark.run();
+            writer.tag(set, change.after());
+        }));
         left.removeIf(other -> other.action() == PlannedChange.Action.TAG && set.contains(other.resource()));
         // Nothing of a set is deleted before EC2 shows every mark.
         if (!Retries.isShown(writer.stop(), Retries.READ_BACK,
@@ -103,7 +112,7 @@ public final class SnapshotPruner implements ChangeMaker {
         }
         Retries.make(writer.stop(), () -> {
             try {
-                writer.deleteSnapshot(snapshot);
+                writer.backoff().run(() -> writer.deleteSnapshot(snapshot));
             } catch (AwsFailure failure) {
                 if (!failure.isOfSnapshotGone()) {
                     throw failure;
