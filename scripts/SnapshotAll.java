@@ -130,7 +130,7 @@ public final class SnapshotAll extends ReportingCommand {
             // Snapshots all volumes of each remaining cluster at once, and then tags and locks the
             // snapshots. With --dry-run, it only lists the volumes.
             run.startOtherClusters(found);
-            run.tagWithVersions(); // This comes last, because the state store may be slow.
+            run.finishClusters();
             if (keepFor != null) {
                 run.reportProtection(keepFor);
             }
@@ -140,6 +140,7 @@ public final class SnapshotAll extends ReportingCommand {
         } catch (AwsFailure failure) {
             throw run.explain(failure);
         } finally {
+            run.endCalls();
             run.reportSets();
         }
         return run.outcome();

@@ -34,14 +34,19 @@ import store.BackupStores;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One cluster's part of a snapshot set. */
 final class ClusterSnapshots {
@@ -57,12 +62,16 @@ final class ClusterSnapshots {
     private List<EtcdCluster> statuses;
     private List<Source> sources;
     private SnapshotPlan plan;
-    private Map<Source, Snapshot> snapshots;
+    private Map<Source, Snapshot> snapshots = new LinkedHashMap<>();
+
+    /** Present until the calls of the plan are collected. */
+    private Optional<SnapshotTaker.Calls> calls = Optional.empty();
 
     ClusterSnapshots(
             Context ops,
             SnapshotRun.Request request,
             Ec2Writer writer,
+            Turns turns,
             String cluster,
             Consumer<SnapshotStep> log) {
         this.ops = ops;
@@ -73,7 +82,13 @@ final class ClusterSnapshots {
         queries = ops.session().queries();
         taker =
                 new SnapshotTaker(
-                        queries, writer, this::waitsForRoom, request.set(), cluster, this.log);
+                        queries,
+                        writer,
+                        this::waitsForRoom,
+                        turns,
+                        request.set(),
+                        cluster,
+                        this.log);
     }
 
     private void remember(SnapshotStep step) {
@@ -91,7 +106,18 @@ final class ClusterSnapshots {
         statuses = etcds;
         sources = SnapshotPlan.sources(index, etcds);
         plan = plan(index, etcds, () -> existing(index, sources));
-        snapshots = take(plan);
+        start(plan);
+    }
+
+    /** Returns when the calls have ended, or one of them is blocked. */
+    void awaitEndOfTurn() {
+        calls.ifPresent(any -> taker.awaitEndOfTurn());
+    }
+
+    /** Completes once {@link #finish} need not wait for EC2 to start a snapshot. */
+    CompletableFuture<Void> callsEnded() {
+        return calls.map(SnapshotTaker.Calls::ended)
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     /** Adds the volumes and tags that the search has revealed since the start. */
@@ -100,7 +126,8 @@ final class ClusterSnapshots {
         if (!revealed.equals(sources)) {
             List<Snapshot> started = new ArrayList<>(snapshots.values());
             started.addAll(existing(index, revealed));
-            snapshots = take(plan(index, etcds, () -> started));
+            start(plan(index, etcds, () -> started));
+            finish();
         }
         statuses = etcds;
         sources = revealed;
@@ -118,24 +145,47 @@ final class ClusterSnapshots {
         }
     }
 
-    private Map<Source, Snapshot> take(SnapshotPlan due) {
+    private void start(SnapshotPlan due) {
         due.existing().forEach((source, old) -> log.accept(SnapshotStep.already(source, old)));
         SetFindings.impossible(due).forEach(report::add);
         if (request.isDryRun()) {
             for (SnapshotPlan.SnapshotCall call : due.calls()) {
                 call.sources().forEach(source -> log.accept(SnapshotStep.planned(source)));
             }
-            return due.existing();
+            snapshots = due.existing();
+        } else {
+            calls = Optional.of(taker.start(due));
         }
-        Map<Source, Snapshot> taken = taker.take(due);
+    }
+
+    /** Waits for the calls, and then tags and locks the snapshots. */
+    void finish() {
+        if (calls.isEmpty()) {
+            return;
+        }
+        Map<Source, Snapshot> former = calls.get().plan().former();
+        collect();
+        snapshots = taker.label(snapshots);
         taker.strays().forEach(report::add);
-        taker.labelsLeftOut(taken.keySet()).forEach(report::add);
-        taken.putAll(due.former());
+        taker.labelsLeftOut(snapshots.keySet()).forEach(report::add);
+        snapshots.putAll(former);
         request.keepFor()
                 .map(time -> KeepUntil.after(report.startedAt(), time.duration()))
-                .ifPresent(until -> taker.keep(taken, until));
-        request.lockDays().ifPresent(days -> taker.lock(taken, days));
-        return taken;
+                .ifPresent(until -> taker.keep(snapshots, until));
+        request.lockDays().ifPresent(days -> taker.lock(snapshots, days));
+    }
+
+    /** Waits for the calls, and only reports them. */
+    void collect() {
+        calls.ifPresent(open -> snapshots = open.collect());
+        calls = Optional.empty();
+    }
+
+    /** The new snapshots, also while other calls are under way, and those that the set had. */
+    List<Snapshot> known() {
+        return Stream.of(taker.created(), plan.existing().values(), snapshots.values())
+                .flatMap(Collection::stream)
+                .toList();
     }
 
     /** Whether to try again after this refusal. Several calls may ask at once. */

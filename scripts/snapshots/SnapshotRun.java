@@ -34,10 +34,12 @@ import store.BackupStores;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** The steps of snapshot-all for all selected clusters, and their outcome. */
@@ -69,6 +71,11 @@ public final class SnapshotRun {
     private final Ec2Writer writer;
 
     private final Map<String, ClusterSnapshots> started = new TreeMap<>();
+    private final Turns turns = new Turns();
+
+    /** Each with the step that adds what the search has revealed. */
+    private final Map<ClusterSnapshots, Runnable> unfinished = new LinkedHashMap<>();
+
     private boolean hasChangedAws;
     private Optional<AwsFailure> firstFailure = Optional.empty();
     private Optional<AwsFailure> lastFailure = Optional.empty();
@@ -79,6 +86,7 @@ public final class SnapshotRun {
         this.request = request;
         report = ops.report();
         writer = new Ec2Writer(ops.session().connection());
+        writer.backoff().retryFor(request.timeout());
     }
 
     /**
@@ -111,44 +119,111 @@ public final class SnapshotRun {
         return !mayBeEmpty && ops.loader().isHealthy(index, cluster);
     }
 
-    /** It also adds what the search has revealed to the clusters that were started before it. */
+    /** A cluster whose calls are blocked is left to {@link #finishClusters}. */
     public void startOtherClusters(Facts searched) {
-        // The set's own snapshots are no evidence that a volume has data.
-        List<Snapshot> own = snapshots().stream().flatMap(each -> each.values().stream()).toList();
-        Facts seen = searched.withoutSnapshots(own);
+        Facts seen = withoutOwn(searched);
         List<String> clusters = report.clusters();
         if (started.isEmpty() || !clusters.equals(ops.scope().clusters(seen))) {
             clusters = ops.names().clusters(seen);
         }
-        Clusters index =
-                new Clusters(ops.loader().withRecords(seen, clusters).withoutSnapshots(own));
+        if (clusters.size() > 1) {
+            startBeforeFurtherReads(new Clusters(seen), clusters);
+        }
+        Clusters index = new Clusters(withoutOwn(ops.loader().withRecords(seen, clusters)));
         clusters.forEach(cluster -> ops.names().mustHaveTrace(index.facts(), cluster));
         for (String cluster : clusters) {
             List<EtcdCluster> etcds = ops.loader().judge(withStateStore(index, cluster), cluster);
-            if (started.containsKey(cluster)) {
-                started.get(cluster).addRevealed(index, etcds);
-            } else {
+            if (!started.containsKey(cluster)) {
                 start(index, cluster, etcds);
             }
-            started.get(cluster).warnIfReused(index);
+            ClusterSnapshots snapshots = started.get(cluster);
+            snapshots.warnIfReused(index);
+            unfinished.put(snapshots, () -> snapshots.addRevealed(index, etcds));
+        }
+    }
+
+    /** The set's own snapshots are no evidence that a volume has data. */
+    private Facts withoutOwn(Facts facts) {
+        return facts.withoutSnapshots(
+                started.values().stream().flatMap(cluster -> cluster.known().stream()).toList());
+    }
+
+    /** The reads that an unhealthy cluster needs may be slow, or fail. */
+    private void startBeforeFurtherReads(Clusters index, List<String> clusters) {
+        for (String cluster : clusters) {
+            if (!started.containsKey(cluster)
+                    && ops.loader().isHealthy(index, cluster)
+                    && !needsStateStore(index, cluster)) {
+                start(index, cluster, statuses(index, cluster));
+            }
         }
     }
 
     private void start(Clusters index, String cluster, List<EtcdCluster> etcds) {
-        ClusterSnapshots snapshots = new ClusterSnapshots(ops, request, writer, cluster, this::log);
+        ClusterSnapshots snapshots =
+                new ClusterSnapshots(ops, request, writer, turns, cluster, this::log);
+        boolean isAlone = report.clusters().size() == 1;
+        if (isAlone) {
+            turns.markAllStarted();
+        }
         snapshots.start(index, etcds);
         started.put(cluster, snapshots);
+        snapshots.awaitEndOfTurn();
+        if (isAlone || snapshots.callsEnded().isDone()) {
+            snapshots.finish();
+        }
+    }
+
+    /**
+     * Finishes each cluster once its calls have ended, so that none waits for a blocked one. It
+     * adds what the search has revealed since the start, and the versions that the state store
+     * names.
+     */
+    public void finishClusters() {
+        turns.markAllStarted();
+        while (!unfinished.isEmpty()) {
+            CompletableFuture.anyOf(
+                            unfinished.keySet().stream()
+                                    .map(ClusterSnapshots::callsEnded)
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            List<ClusterSnapshots> ready =
+                    unfinished.keySet().stream()
+                            .filter(each -> each.callsEnded().isDone())
+                            .toList();
+            for (ClusterSnapshots cluster : ready) {
+                cluster.finish();
+                unfinished.remove(cluster).run();
+            }
+            // This comes last, because the state store may be slow.
+            ready.forEach(cluster -> cluster.tagWithVersions(stores));
+        }
+    }
+
+    /** After a failure, no call may go on unreported. */
+    public void endCalls() {
+        turns.abandon();
+        started.values().forEach(ClusterSnapshots::collect);
+        writer.backoff().retryFor(Duration.ZERO); // recover goes on with this connection.
     }
 
     private List<EtcdCluster> statuses(Clusters index, String cluster) {
         return QuorumJudgement.judge(index, cluster, ops.scope().generation(), ops.scope().etcds());
     }
 
-    /**
-     * Reads it only if it may show whose volumes these are, that they are not empty, or that they
-     * were removed on purpose.
-     */
     private Clusters withStateStore(Clusters index, String cluster) {
+        if (!needsStateStore(index, cluster)) {
+            return index;
+        }
+        return stores.told(
+                index, ops.session().connection(), ops.console().env(), cluster, report::add);
+    }
+
+    /**
+     * Whether it may show whose volumes these are, that they are not empty, or that they were
+     * removed on purpose.
+     */
+    private boolean needsStateStore(Clusters index, String cluster) {
         for (EtcdCluster etcd : statuses(index, cluster)) {
             boolean mayBeRemoved =
                     etcd.claims().isEmpty()
@@ -156,15 +231,10 @@ public final class SnapshotRun {
             if (etcd.anew() == EtcdCluster.Anew.UNTOLD
                     || mayBeRemoved
                     || etcd.hasUnexplainedVolume()) {
-                return stores.told(
-                        index,
-                        ops.session().connection(),
-                        ops.console().env(),
-                        cluster,
-                        report::add);
+                return true;
             }
         }
-        return index;
+        return false;
     }
 
     private void log(SnapshotStep step) {
@@ -174,11 +244,6 @@ public final class SnapshotRun {
         report.changes().add(step.change());
         step.problem().ifPresent(report::add);
         step.line().ifPresent(ops::say);
-    }
-
-    /** Tags the new snapshots with the etcd and kops versions that the state store names. */
-    public void tagWithVersions() {
-        started.values().forEach(cluster -> cluster.tagWithVersions(stores));
     }
 
     public void reportProtection(KeepTime time) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -45,53 +46,96 @@ public final class SnapshotTaker {
     /** How often and how long to look for snapshots that a lost reply may have left: EC2 shows new ones with a delay. */
     private static final List<Duration> LOOKS = Retries.seconds(0, 1, 2, 3);
     private static final Duration UNTIL_ROOM = Duration.ofSeconds(2);
+    /** A volume may be blocked for good, and its calls count towards the rate limits of all clusters. */
+    private static final Duration UNTIL_ROOM_OF_VOLUME = Duration.ofSeconds(10);
 
     private final Ec2Queries queries;
     private final Ec2Writer writer;
     private final SnapshotWatch watch;
     private final Predicate<AwsFailure> waitsForRoom;
+    private final Turns turns;
     private final String set;
     private final String cluster;
     private final Consumer<SnapshotStep> log;
     private final LabelFallback labels = new LabelFallback();
     private final Map<Source, Snapshot> begun = new LinkedHashMap<>();
     private final List<Snapshot> strays = Collections.synchronizedList(new ArrayList<>());
+    private final List<Snapshot> created = Collections.synchronizedList(new ArrayList<>());
+    private Turns.Turn turn;
 
     /**
      * @param waitsForRoom whether to try again after EC2 has refused a snapshot because too many are pending
      * @param log          is told of each step when its end is known, in the calling thread
      */
-    public SnapshotTaker(Ec2Queries queries, Ec2Writer writer, Predicate<AwsFailure> waitsForRoom, String set, String cluster,
-                         Consumer<SnapshotStep> log) {
+    SnapshotTaker(Ec2Queries queries, Ec2Writer writer, Predicate<AwsFailure> waitsForRoom, Turns turns, String set, String cluster,
+                  Consumer<SnapshotStep> log) {
         this.queries = queries;
         this.writer = writer;
         this.watch = new SnapshotWatch(queries);
         this.waitsForRoom = waitsForRoom;
+        this.turns = turns;
         this.set = set;
         this.cluster = cluster;
         this.log = log;
     }
 
-    /** Takes what the set lacks, and labels it. Returns all snapshots of the set, by source. */
-    public Map<Source, Snapshot> take(SnapshotPlan plan) {
-        Map<Source, Snapshot> all = new LinkedHashMap<>(plan.standing());
-        if (!plan.calls().isEmpty()) {
-            take(plan.calls(), all);
-        }
-        return label(all);
+    /** Makes every call, all at once and in other threads. A call that fails keeps no other from being made. */
+    Calls start(SnapshotPlan plan) {
+        turn = turns.new Turn();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        return new Calls(plan, ended, Connection.beside(() -> {
+            try {
+                return makeAll(plan.calls());
+            } finally {
+                ended.complete(null);
+                turn.end();
+            }
+        }));
     }
 
-    /** Makes every call, all at once. A call that fails keeps no other from being made. */
-    private void take(List<SnapshotCall> calls, Map<Source, Snapshot> all) {
-        for (Taking taking : makeAll(calls)) {
-            for (Source source : taking.call.sources()) {
-                Snapshot snapshot = taking.found.get(source.volume().id());
-                if (snapshot != null) {
-                    all.put(source, snapshot);
-                }
-                log.accept(taking.step(source, snapshot));
-            }
+    /** The calls for one plan, which may still be under way. */
+    final class Calls {
+        private final SnapshotPlan plan;
+        private final CompletableFuture<Void> ended;
+        private final Supplier<List<Taking>> takings;
+
+        private Calls(SnapshotPlan plan, CompletableFuture<Void> ended, Supplier<List<Taking>> takings) {
+            this.plan = plan;
+            this.ended = ended;
+            this.takings = takings;
         }
+
+        SnapshotPlan plan() {
+            return plan;
+        }
+
+        CompletableFuture<Void> ended() {
+            return ended;
+        }
+
+        /** Waits for the calls, and logs them. Returns all snapshots of the set, by source. */
+        Map<Source, Snapshot> collect() {
+            Map<Source, Snapshot> all = new LinkedHashMap<>(plan.standing());
+            for (Taking taking : takings.get()) {
+                for (Source source : taking.call.sources()) {
+                    Snapshot snapshot = taking.found.get(source.volume().id());
+                    if (snapshot != null) {
+                        all.put(source, snapshot);
+                    }
+                    log.accept(taking.step(source, snapshot));
+                }
+            }
+            return all;
+        }
+    }
+
+    /** What EC2 has answered so far. */
+    List<Snapshot> created() {
+        return List.copyOf(created);
+    }
+
+    void awaitEndOfTurn() {
+        turn.awaitEnd();
     }
 
     private List<Taking> makeAll(List<SnapshotCall> calls) {
@@ -162,6 +206,7 @@ public final class SnapshotTaker {
             for (Snapshot taken : create(without(call, found.keySet()))) {
                 if (call.volumes().contains(taken.volume())) {
                     found.putIfAbsent(taken.volume(), taken);
+                    created.add(taken);
                 } else {
                     strays.add(taken);
                 }
@@ -197,10 +242,21 @@ public final class SnapshotTaker {
             if (failure.isTooManyPendingOfVolume() && !call.instance().isEmpty() && hasMadeNothing()) {
                 return Optional.empty(); // Only that volume must wait.
             }
-            if (failure.isTooManyPending()) {
-                return waitsForRoom.test(failure) ? Optional.of(UNTIL_ROOM) : Optional.empty();
+            Optional<Duration> pause = turns.isAbandoned() ? Optional.empty() : pauseAfter(failure, attempt);
+            if (failure.isTooFast() || failure.isTooManyPending() && !failure.isTooManyPendingOfVolume()) {
+                turn.waitForRegion();
+            } else {
+                pause.ifPresent(turn::giveWay);
             }
-            return Retries.Step.super.pause(failure, failures++);
+            return pause;
+        }
+
+        private Optional<Duration> pauseAfter(AwsFailure failure, int attempt) {
+            if (failure.isTooManyPending()) {
+                Duration pause = failure.isTooManyPendingOfVolume() ? UNTIL_ROOM_OF_VOLUME : UNTIL_ROOM;
+                return waitsForRoom.test(failure) ? Optional.of(pause) : Optional.empty();
+            }
+            return writer.backoff().pause(failure, attempt).or(() -> Retries.Step.super.pause(failure, failures++));
         }
     }
 
@@ -279,7 +335,7 @@ public final class SnapshotTaker {
      * Writes what the snapshots' tags still lack, and reads them back until they are there: one CreateSnapshots call gives
      * all its snapshots the same tags, and an endpoint may ignore CopyTagsFromSource. Returns the snapshots as read.
      */
-    private Map<Source, Snapshot> label(Map<Source, Snapshot> snapshots) {
+    Map<Source, Snapshot> label(Map<Source, Snapshot> snapshots) {
         Map<Source, Snapshot> now = snapshots;
         for (Duration look : LOOKS) {
             Map<Source, Map<String, String>> missing = missingTags(now);
@@ -308,7 +364,7 @@ public final class SnapshotTaker {
         try {
             Map<String, String> written = Retries.asked(writer.stop(), () -> labels.send(List.of(source.volume().id()), tags, sent -> {
                 if (!sent.isEmpty()) {
-                    writer.tag(List.of(snapshot), sent);
+                    writer.backoff().run(() -> writer.tag(List.of(snapshot), sent));
                 }
                 return sent;
             }));
@@ -368,7 +424,7 @@ public final class SnapshotTaker {
 
     private boolean step(String action, Source source, String resource, Map<String, String> after, Runnable call) {
         try {
-            Retries.make(writer.stop(), call::run);
+            Retries.make(writer.stop(), () -> writer.backoff().run(call));
             log.accept(new SnapshotStep(action, source, resource, after, Optional.empty()));
             return true;
         } catch (AwsFailure failure) {

@@ -108,7 +108,7 @@ public class RepliesTest {
             server.start();
         }
 
-        private static void forward(Cloud cloud, HttpExchange exchange, byte[] form) throws IOException {
+        public static void forward(Cloud cloud, HttpExchange exchange, byte[] form) throws IOException {
             HttpRequest.Builder request = HttpRequest.newBuilder(cloud.endpoint())
                     .POST(HttpRequest.BodyPublishers.ofByteArray(form));
             List.of("Content-type", "Authorization", "X-amz-date", "X-amz-target").forEach(name ->
