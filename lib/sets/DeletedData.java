@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import cluster.CommandWords;
-import cluster.Content;
 import cluster.Deleted;
 import cluster.Snapshot;
 import cluster.EtcdCluster;
@@ -41,7 +40,7 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
     public enum Kind {
         /** The member's last recorded volume. */
         VOLUME,
-        /** The member has had another volume since. */
+        /** Another volume of the member was snapshotted after its deletion. */
         EARLIER_VOLUME,
         /** It may be its member's latest. */
         SNAPSHOT,
@@ -86,13 +85,18 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
                 SnapshotRecord.of(snapshot).membership().ifPresent(of -> {
                     owners.putIfAbsent(volume, of);
                     partlyKept.add(of.etcd() + " " + setOf(snapshot));
-                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !SnapshotRecord.hidesItsAge(snapshot)) {
+                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !isCopy(snapshot)) {
                         latest.merge(of, snapshot.startAt(), (one, other) -> one.isAfter(other) ? one : other);
                     }
                 });
             }
             judged.forEach(etcd -> etcd.claimsOfMembers().forEach(claim ->
                     owners.putIfAbsent(claim.volume().id(), new Membership(etcd.etcd(), claim.member()))));
+        }
+
+        /** After a failover, copies of the old region's cluster may go on arriving. */
+        private static boolean isCopy(Snapshot snapshot) {
+            return snapshot.tags().containsKey(OwnTags.SOURCE_START_AT) || SnapshotRecord.hidesItsAge(snapshot);
         }
 
         private static String setOf(Snapshot snapshot) {
@@ -105,8 +109,7 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
 
         /** The last volume is not dated by its deletion: a member that lags can go on writing backups. */
         DeletedData volume(Deleted deleted, Membership of) {
-            boolean isEarlier = byVolume.getOrDefault(deleted.id(), List.of()).stream().map(Snapshot::startAt)
-                    .max(Comparator.naturalOrder()).filter(last -> hasSnapshotAfter(of, last.plus(Content.ONE_SET))).isPresent();
+            boolean isEarlier = hasSnapshotAfter(of, deleted.at());
             return new DeletedData(deleted, isEarlier ? Kind.EARLIER_VOLUME : Kind.VOLUME, of.etcd(), of.member(), "",
                     isEarlier ? deleted.at() : Instant.MAX);
         }

@@ -126,17 +126,6 @@ class RecycleBinTest {
     }
 
     @Test
-    void a_volume_that_the_member_had_earlier_is_not_offered_as_its_data() {
-        World three = Worlds.named("three-masters");
-        World.Volume earlier = three.volume(Worlds.volumeId(Worlds.CLUSTER, "main", "b")).id(Worlds.id("vol", "earlier"));
-        cloud.put(Worlds.REGION, Worlds.set("early", World.empty("", "", Worlds.REGION).plus(earlier), earlier.createdAt())[0]);
-        cloud.recycle(earlier, Instant.now());
-        Harness.Ran ran = new Harness(cloud.endpoint()).verify();
-        assertTrue(ofTheBin(ran).get(0).startsWith("note " + earlier.id()), ran.out());
-        assertTrue(ran.next().stream().noneMatch(next -> next.contains(earlier.id())), ran.out());
-    }
-
-    @Test
     void who_may_not_look_into_the_bin_is_told_so() {
         cloud.fault(Fault.next("ListVolumesInRecycleBin", Fault.Kind.DENIED));
         Harness.Ran ran = new Harness(cloud.endpoint()).verify().mustEnd("lost", 20);
