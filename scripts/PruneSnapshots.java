@@ -124,7 +124,7 @@ public final class PruneSnapshots extends ReportingCommand {
 
     @Option(names = "--only-copies",
             description = "delete only copies from another region or account, and refuse if the cluster runs here (default: only if it "
-                    + "has no nodes here, and its latest snapshot is a copy)")
+                    + "has not run here, and its latest snapshot is a copy)")
     private boolean onlyCopies;
 
     @Option(names = "--timeout", paramLabel = "DURATION", converter = TextForm.DurationForm.class,
@@ -159,7 +159,7 @@ public final class PruneSnapshots extends ReportingCommand {
         String cluster = ops.namedCluster();
         boolean hasVolumes = QuorumJudgement.clusters(seen).contains(cluster);
         List<Snapshot> snapshots = isDeletedCluster ? List.of() : ops.session().queries().snapshotsOfCluster(cluster);
-        boolean hasOnlyCopies = Copies.newestIfCopy(snapshots).isPresent() && (!hasVolumes || seen.nodes(cluster).isEmpty());
+        boolean hasOnlyCopies = hasVolumes ? Copies.isAfterDrill(seen, cluster, snapshots) : Copies.newestIfCopy(snapshots).isPresent();
         isBackupRegion = hasOnlyCopies || onlyCopies && !snapshots.isEmpty();
         List<String> clusters = ops.names().clusters(seen, !isBackupRegion);
         if (isDeletedCluster) {

@@ -252,7 +252,7 @@ public final class VerifySnapshots extends ReportingCommand {
     private void judge(Clusters index, String name, List<SnapshotSet> sets, Set<String> unusable, Instant now) {
         List<Snapshot> ofSets = sets.stream().flatMap(set -> set.parts().stream()).map(SnapshotSet.Part::snapshot).toList();
         // The volumes that a drill has left in a backup region say nothing about the cluster.
-        boolean isDrill = index.names().contains(name) && index.facts().nodes(name).isEmpty() && Copies.newestIfCopy(ofSets).isPresent();
+        boolean isDrill = index.names().contains(name) && Copies.isAfterDrill(index.facts(), name, ofSets);
         boolean needsSets = ops.scope().cluster().isPresent() || lost.contains(name) || isDrill;
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, ops.scope().generation(), ops.scope().etcds()));

@@ -1,7 +1,9 @@
 package inventory;
 
+import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Snapshot;
+import cluster.Volume;
 
 import sets.SnapshotSet;
 
@@ -29,6 +31,21 @@ public final class Copies {
         return ofCluster.stream()
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(s -> !isCopy(s)))
                 .filter(Copies::isCopy);
+    }
+
+    /**
+     * Whether the cluster's volumes here are only what a restore drill has left in a backup region.
+     * After a failover they would have nodes, or snapshots of their own.
+     */
+    public static boolean isAfterDrill(Facts facts, String cluster, List<Snapshot> ofCluster) {
+        return newestIfCopy(ofCluster).isPresent()
+                && facts.nodes(cluster).isEmpty()
+                && facts.volumes().stream().noneMatch(volume -> hasOwnSnapshot(volume, ofCluster));
+    }
+
+    /** Whether it was snapshotted in this region, as a schedule does after a failover. */
+    public static boolean hasOwnSnapshot(Volume volume, List<Snapshot> ofCluster) {
+        return ofCluster.stream().anyMatch(s -> !isCopy(s) && s.volume().equals(volume.id()));
     }
 
     public static Optional<String> sourceRegion(Snapshot copy) {

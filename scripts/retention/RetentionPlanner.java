@@ -289,11 +289,15 @@ public final class RetentionPlanner {
         return refusals;
     }
 
-    /** The volumes of a finished restore are no reason to refuse, because a drill leaves them. */
+    /** A drill leaves the volumes of a finished restore. */
+    private boolean mayBeOfDrill(Volume volume) {
+        return !volume.hasTag(OwnTags.STATE, OwnTags.INERT)
+                && !Copies.hasOwnSnapshot(volume, seen.snapshots);
+    }
+
     private List<Problem> tracesInBackupRegion() {
         for (String trace : Clusters.traces(seen.facts, cluster)) {
-            Optional<Volume> volume = seen.facts.volume(trace);
-            if (volume.isEmpty() || volume.get().hasTag(OwnTags.STATE, OwnTags.INERT)) {
+            if (seen.facts.volume(trace).filter(this::mayBeOfDrill).isEmpty()) {
                 String why =
                         "%s belongs to %s, so the cluster runs or is being restored in this region"
                                 .formatted(trace, cluster);

@@ -82,6 +82,22 @@ class DrillTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--only-copies", ""})
+    void a_cluster_that_has_failed_over_and_lost_its_nodes_is_no_drill(String options) {
+        World world = THREE.withVolumes(volume -> volume.detached().createdAt(SetHistory.ago(30)));
+        for (World.Instance node : THREE.instances()) {
+            world = world.withoutInstance(node.id());
+        }
+        // The old region's schedule has gone on copying.
+        world = world.plus(SetHistory.sets(THREE, 28, 29)).plus(copies(1, 25, 49, 73));
+        try (Cloud cloud = SetHistory.start(world)) {
+            Harness.Ran ran = SetHistory.run(cloud, PRUNE + options).mustEnd("refused", 20);
+
+            assertTrue(ran.errors().contains("QUORUM_IN_DOUBT"), ran.shown());
+        }
+    }
+
     @Test
     void while_nodes_run_the_refusal_tells_a_drill_from_a_failover() {
         try (Cloud cloud = SetHistory.start(THREE.plus(copies(1, 25, 49)))) {
