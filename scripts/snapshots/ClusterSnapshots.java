@@ -163,22 +163,17 @@ final class ClusterSnapshots {
         if (calls.isEmpty()) {
             return;
         }
-        Map<Source, Snapshot> former = calls.get().plan().former();
-        collect();
+        SnapshotTaker.Calls open = calls.get();
+        calls = Optional.empty();
+        snapshots = open.collect();
         snapshots = taker.label(snapshots);
         taker.strays().forEach(report::add);
         taker.labelsLeftOut(snapshots.keySet()).forEach(report::add);
-        snapshots.putAll(former);
+        snapshots.putAll(open.plan().former());
         request.keepFor()
                 .map(time -> KeepUntil.after(report.startedAt(), time.duration()))
                 .ifPresent(until -> taker.keep(snapshots, until));
         request.lockDays().ifPresent(days -> taker.lock(snapshots, days));
-    }
-
-    /** Waits for the calls, and only reports them. */
-    void collect() {
-        calls.ifPresent(open -> snapshots = open.collect());
-        calls = Optional.empty();
     }
 
     /** The new snapshots, also while other calls are under way, and those that the set had. */

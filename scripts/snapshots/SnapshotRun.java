@@ -200,10 +200,16 @@ public final class SnapshotRun {
         }
     }
 
-    /** After a failure, no call may go on unreported. */
+    /** After a failure, the snapshots that were started still need their tags and protection. */
     public void endCalls() {
         turns.abandon();
-        started.values().forEach(ClusterSnapshots::collect);
+        for (ClusterSnapshots cluster : started.values()) {
+            try {
+                cluster.finish();
+            } catch (AwsFailure failure) {
+                ops.say("Could not tag all snapshots: " + failure.getMessage());
+            }
+        }
         writer.backoff().retryFor(Duration.ZERO); // recover goes on with this connection.
     }
 
@@ -268,6 +274,7 @@ public final class SnapshotRun {
 
     /** After the first change, the error names the command that completes the set. */
     public RuntimeException explain(AwsFailure failure) {
+        endCalls();
         return hasChangedAws ? unfinished(failure, Outcome.UNKNOWN) : failure;
     }
 

@@ -200,14 +200,34 @@ class FleetTest {
         }
     }
 
+    private static boolean hasDenied(Cloud cloud) {
+        return cloud.journal().stream().anyMatch(call -> call.outcome().startsWith("Unauthorized"));
+    }
+
     @Test
-    void a_failed_search_for_a_lost_cluster_costs_no_other_its_snapshots() {
-        try (Cloud cloud = start(3, Trouble.LOST, List.of(FIRST))) {
+    void a_failed_search_for_a_lost_cluster_costs_no_other_its_snapshots_or_their_protection()
+            throws IOException {
+        try (Cloud cloud = start(2, Trouble.LOST, List.of(FIRST));
+                Between endpoint =
+                        new Between(
+                                cloud,
+                                "CreateSnapshots",
+                                (exchange, form) -> {
+                                    Await.until("the failed search", () -> hasDenied(cloud));
+                                    Between.forward(
+                                            cloud, exchange, form.getBytes(StandardCharsets.UTF_8));
+                                })) {
             cloud.fault(Fault.nth(2, "DescribeInstances", Fault.Kind.DENIED));
 
-            Harness.in(cloud).snapshotAll().mustEnd("unknown", 22);
+            Harness.Ran ran =
+                    Harness.in(cloud).through(endpoint.endpoint()).snapshotAll("--keep-for", "30d");
 
-            assertEquals(12, cloud.snapshots().size());
+            assertTrue(ran.mustEnd("unknown", 22).err().contains(" --set "), ran.err());
+            assertEquals(
+                    6,
+                    cloud.snapshots().stream()
+                            .filter(snapshot -> snapshot.tags().containsKey("etcd-ops/keep-until"))
+                            .count());
         }
     }
 
