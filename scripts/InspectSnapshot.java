@@ -281,8 +281,12 @@ public final class InspectSnapshot extends ReportingCommand {
             return Optional.ofNullable(before).map(s -> new StartOptions.Asked(of, s.set(), Judged.of(s.etcd(), SnapshotReader.read(
                     ops.session().connection(), s.parts().stream().map(SnapshotSet.Part::snapshot).toList(), false, Integer.MAX_VALUE,
                     ops.console()))));
-        } catch (AwsFailure unread) { // a role may be limited to the set that was named
-            ops.say("Did not compare with the previous snapshot set: " + unread.getMessage());
+        } catch (AwsFailure unread) {
+            if (unread.kind() != AwsFailure.Kind.DENIED) { // a role may be limited to the set that was named
+                throw unread;
+            }
+            ops.report().add(Problem.warning(ProblemCode.DATA_UNREAD, before.set(),
+                    "the previous snapshot set was not compared: " + unread.getMessage(), "use the policy that --iam-policy prints"));
             return Optional.empty();
         }
     }

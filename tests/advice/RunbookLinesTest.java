@@ -72,9 +72,8 @@ class RunbookLinesTest {
             Result limited = account.run(test.words(values), inspection.words(values));
 
             assertEquals(List.of("ListSnapshotBlocks"), limited.denied());
-            assertEquals(
-                    account.run(test.words(values)).report().get("problems"),
-                    limited.report().get("problems"));
+            assertEquals(account.run(test.words(values)).ran().code(), limited.ran().code());
+            assertTrue(limited.report().toString().contains("set was not compared"));
         }
     }
 
