@@ -78,6 +78,7 @@ write_fat_jar() { # into $new/jar. JBang fetches one file for an alias, so this 
     mkdir "$new/merged" && cd "$new/merged" || return
     for each in "$build"/jars/*.jar; do "$jar_tool" -J-XX:TieredStopAtLevel=1 -x -f "$each" || return; done
     rm -rf module-info.class META-INF/versions
+    rm -rf META-INF/maven google # Only builds read these, and Lambda limits the size of this jar.
     mkdir runbooks && cp "$folder"/runbooks/*.sh runbooks || return # recover runs them
     printf 'Manifest-Version: 1.0\nMain-Class: launcher.PackagedCommands\nBuild-Jdk: 17\n' >META-INF/MANIFEST.MF
     find . -type f -exec touch -t 198001010000 {} +
