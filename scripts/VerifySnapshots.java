@@ -256,10 +256,14 @@ public final class VerifySnapshots extends ReportingCommand {
         boolean needsSets = ops.scope().cluster().isPresent() || lost.contains(name) || isDrill;
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         List<EtcdCluster> volumes = new ArrayList<>(QuorumJudgement.judge(index, name, ops.scope().generation(), ops.scope().etcds()));
+        if (isDrill) {
+            volumes.clear();
+        }
         // One that has no volume left may have been given up on purpose.
-        volumes.removeIf(etcd -> isDrill || etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
+        volumes.removeIf(etcd -> etcd.claims().isEmpty() && !etcd.etcd().equals("main"));
         volumes.forEach(e -> members.put(e.etcd(), e.membersExpected()));
-        if (lost.contains(name) || volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY)) {
+        boolean isUnhealthy = volumes.stream().anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY);
+        if (isUnhealthy || lost.contains(name)) {
             ops.report().next(ops.commands().of("verify-quorum-volumes", "--cluster", name)); // comes before any further set
         }
         Set<String> removed = ops.scope().etcds().isEmpty() ? RemovedEtcds.of(index, name, volumes, sets) : Set.of();

@@ -211,7 +211,8 @@ public final class Ec2Queries implements ClusterSearch {
             seen.removeAll(instances.keySet());
         }
         instances.putAll(instances(seen));
-        if (!coversAllClusters && (mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew))) {
+        boolean needsAllNodes = mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew);
+        if (needsAllNodes && !coversAllClusters) {
             nodes().forEach(node -> instances.putIfAbsent(node.id(), node));
         }
         Map<String, Snapshot> snapshots = new HashMap<>(known);

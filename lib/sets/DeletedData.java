@@ -67,8 +67,11 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
 
     /** Once all volumes are deleted, only the snapshots name the members. */
     private static boolean lacksVolume(Membership of, List<EtcdCluster> judged) {
-        return judged.stream().filter(each -> each.etcd().equals(of.etcd())).anyMatch(each -> each.members().isEmpty()
-                || each.members().stream().anyMatch(member -> member.name().equals(of.member()) && member.claims().isEmpty()));
+        List<EtcdCluster> own = judged.stream().filter(each -> each.etcd().equals(of.etcd())).toList();
+        boolean hasNoMembers = own.stream().anyMatch(each -> each.members().isEmpty());
+        return hasNoMembers || own.stream().flatMap(each -> each.members().stream())
+                .filter(member -> member.name().equals(of.member()))
+                .anyMatch(member -> member.claims().isEmpty());
     }
 
     /** What the snapshots and volumes that still exist say about deleted ones. */

@@ -43,7 +43,7 @@ record Job(String name, String role, Recurrence when, List<String> words) {
         return options;
     }
 
-    /** When a run is stopped. systemd and Kubernetes start no further run while one is stuck. */
+    /** The time limit of a run. In systemd and Kubernetes, a stuck run blocks all later ones. */
     Duration deadline() {
         return when.interval().toDays() == 0 ? SHORT_DEADLINE : DAILY_DEADLINE;
     }
