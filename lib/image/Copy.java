@@ -1,5 +1,8 @@
 package image;
 
+import cluster.Position;
+import cluster.RaftPosition;
+
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +36,15 @@ public record Copy(
     /** Whether keys can be had from it at all. */
     public boolean hasDatabase() {
         return !database.isEmpty();
+    }
+
+    /** A database can be ahead of its WAL, if that is damaged or was copied while etcd wrote. */
+    public Position position() {
+        Position position =
+                data.lastIndex() >= applied
+                        ? new Position(data.end(), data.commit(), OptionalLong.empty())
+                        : Position.committed(RaftPosition.withUnknownTerm(applied));
+        return hasDatabase() ? position.with(revision, applied) : position;
     }
 
     /** How many entries of the log the database lacks; empty where the log cannot be read. */

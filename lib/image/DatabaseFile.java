@@ -1,5 +1,8 @@
 package image;
 
+import cluster.Position;
+import cluster.RaftPosition;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,6 +29,10 @@ public record DatabaseFile(
     public enum Alarm {
         NOSPACE,
         CORRUPT
+    }
+
+    public Position position() {
+        return Position.committed(new RaftPosition(term, applied)).with(revision, applied);
     }
 
     /**

@@ -2,11 +2,13 @@ package image;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import cluster.Membership;
+import cluster.Position;
 
 /**
  * A snapshot, or an image in a file, with what was read from it.
@@ -49,6 +51,11 @@ public record Inspected(String resource, Optional<String> taggedEtcd, Optional<S
     /** The copy that etcd-manager would start. */
     public Optional<Copy> activeCopy() {
         return copies.stream().filter(copy -> !copy.isTrashed() && copy.token().equals(data.token())).findFirst();
+    }
+
+    /** For data that can start. Damage in another folder of the volume can hide the list of its copies. */
+    public Position position() {
+        return activeCopy().map(Copy::position).orElse(new Position(data.end(), data.commit(), OptionalLong.of(data.revision())));
     }
 
     /** The etcd cluster as the data names it. */

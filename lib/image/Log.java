@@ -1,10 +1,12 @@
 package image;
 
+import cluster.Position;
 import cluster.RaftPosition;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * What a member's write-ahead log says: who the member is, and how far its log goes.
@@ -16,6 +18,7 @@ import java.util.List;
  * @param firstIndex of the files that were read; 0 where the whole log was
  * @param unbrokenAfter no entry after this one is missing, as far as these files tell
  * @param snapshots the entries at which the member could begin, in the order of the log
+ * @param beginsWithRestore whether the files that were read show it
  * @param damage why the log ends here, though it went on; empty where it is whole
  */
 public record Log(
@@ -28,6 +31,7 @@ public record Log(
         long firstIndex,
         long unbrokenAfter,
         List<Long> snapshots,
+        boolean beginsWithRestore,
         String damage) {
 
     /**
@@ -61,6 +65,14 @@ public record Log(
     /** Its last entry. */
     public RaftPosition end() {
         return new RaftPosition(lastTerm, lastIndex);
+    }
+
+    /**
+     * @param revision the least that the member is known to have
+     */
+    public Position position(OptionalLong revision) {
+        Position.Sign sign = beginsWithRestore ? Position.Sign.RESTORED : Position.Sign.NONE;
+        return new Position(end(), commit, revision, OptionalLong.empty(), sign);
     }
 
     private static final class Reader implements LogRecords.Listener {
@@ -126,6 +138,8 @@ public record Log(
                     from,
                     unbrokenAfter,
                     snapshots.stream().map(RaftPosition::index).toList(),
+                    // A restore takes a Raft snapshot before the first election.
+                    snapshots.stream().anyMatch(snapshot -> snapshot.term() == 1),
                     damage);
         }
     }

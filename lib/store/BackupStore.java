@@ -82,8 +82,16 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
         return sizes.get(MARKER) == 0 ? Marker.EMPTY : Marker.WRITTEN;
     }
 
+    /**
+     * The newest that etcd-manager took, or else the newest export. An export is named after the time of a file, which a stale
+     * member changes too.
+     */
     public Optional<String> newest() {
-        return backups.isEmpty() ? Optional.empty() : Optional.of(backups.get(backups.size() - 1));
+        return last(without(BackupStore::isExport).backups).or(() -> last(backups));
+    }
+
+    private static Optional<String> last(List<String> names) {
+        return names.stream().reduce((older, newer) -> newer);
     }
 
     /**
@@ -114,7 +122,8 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
         return backups.stream().filter(BackupStore::isPeriodic).sorted(OLDEST_FIRST.reversed()).toList();
     }
 
-    private static boolean isPeriodic(String name) {
+    /** Only these are known to follow each other. */
+    public static boolean isPeriodic(String name) {
         return !name.startsWith(KEPT) && !isExport(name) && time(name).isPresent();
     }
 
@@ -124,8 +133,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
 
     /** The newest backup that is no younger than this. */
     public Optional<String> newestUntil(Instant last) {
-        return backups.stream().filter(name -> time(name).filter(at -> !at.isAfter(last)).isPresent())
-                .reduce((older, newer) -> newer);
+        return without(name -> time(name).filter(at -> !at.isAfter(last)).isEmpty()).newest();
     }
 
     /** A backup is named after its time, and a number follows: {@code 2026-11-21T02:00:00Z-000001}. */

@@ -110,14 +110,13 @@ public record Inventory(
         };
     }
 
-    /** By default only the newest and the kept backups, because etcd-manager retains hundreds. */
+    /** By default only the newest of etcd-manager's own, because it retains hundreds. */
     private List<Backup> ofStores(List<BackupStore> stores, boolean listsAll) {
         Map<String, Map<String, Status>> byName = new HashMap<>();
         for (BackupStore store : stores) {
             for (String name : store.backups()) {
-                if (listsAll
-                        || name.startsWith(BackupStore.KEPT)
-                        || store.newest().orElseThrow().equals(name)) {
+                boolean isByHand = name.startsWith(BackupStore.KEPT) || BackupStore.isExport(name);
+                if (listsAll || isByHand || store.newest().orElseThrow().equals(name)) {
                     byName.computeIfAbsent(name, key -> new LinkedHashMap<>())
                             .put(store.etcd(), status(store.files().get(name)));
                 }

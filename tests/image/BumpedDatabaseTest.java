@@ -18,7 +18,7 @@ class BumpedDatabaseTest {
     @Test
     void the_record_of_a_bump_is_not_a_key_and_not_damage(@TempDir Path folder) throws IOException {
         EtcdData data = new EtcdData("main", "token", "a", List.of("a"), List.of("/one", "/two"));
-        Path file = Files.write(folder.resolve("db"), data.bumpedTo(1_000_000).bumpedDatabase());
+        Path file = Files.write(folder.resolve("db"), data.bumpedTo(1_000_000).database());
 
         assertEquals(Set.of("/one", "/two"), DatabaseFile.keys(file).keySet());
     }

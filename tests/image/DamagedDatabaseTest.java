@@ -26,7 +26,7 @@ class DamagedDatabaseTest {
     @ValueSource(longs = {-1, 1, 1L << 20, 1L << 31, (1L << 32) + 2, Long.MAX_VALUE})
     void a_link_to_a_page_outside_the_file_is_damage(long page) throws IOException {
         EtcdData data = new EtcdData("main", "token", "a", List.of("a"), List.of("/one"));
-        ByteBuffer bytes = ByteBuffer.wrap(data.bumpedTo(1_000).bumpedDatabase());
+        ByteBuffer bytes = ByteBuffer.wrap(data.bumpedTo(1_000).database());
         bytes.order(ByteOrder.LITTLE_ENDIAN).putLong(firstBucket(bytes), page);
         Path file = Files.write(folder.resolve("db"), bytes.array());
 

@@ -47,7 +47,7 @@ import java.util.zip.GZIPOutputStream;
  * A member's data, and its files in the formats of etcd 3.5, so that recover reads them as it reads
  * real ones. Each key is one Raft entry.
  *
- * @param bump what a restore has added to the revision. The files do not show it
+ * @param bump what a restore has added to the revision
  * @param damaged the files that hold only noise
  */
 public record EtcdData(
@@ -290,13 +290,9 @@ public record EtcdData(
     }
 
     /** With the record that {@code etcdutl snapshot restore --bump-revision} adds (etcd 3.5.35). */
-    public byte[] bumpedDatabase() {
-        return database(
-                Map.of(number(revision()).concat(text("_")).concat(number(0)), ByteString.EMPTY));
-    }
-
-    private byte[] database() {
-        return database(Map.of());
+    public byte[] database() {
+        ByteString record = number(revision()).concat(text("_")).concat(number(0));
+        return database(bump == 0 ? Map.of() : Map.of(record, ByteString.EMPTY));
     }
 
     /** Two meta pages, and a root page with inline buckets. */

@@ -60,13 +60,15 @@ public final class Histories {
 
     /**
      * Whether the cluster went back to an earlier position after this copy was made. A restore of
-     * volumes and its rollback keep the ids, and reuse positions in the log.
+     * volumes, its rollback and a restore with etcdctl keep the ids, and reuse positions in the
+     * log.
      */
     public boolean isAbandoned(DataCopy copy) {
         List<DataCopy> kept =
                 copies.stream()
                         .filter(other -> isCurrent(other) && other.isRead())
                         .filter(other -> !other.isRolledBack())
+                        .filter(other -> !other.is(DataCopy.Kind.S3_BACKUP) || showsQuorum(other))
                         .toList();
         if (copy.isRolledBack()
                 && kept.stream().anyMatch(other -> !other.seenAt().isBefore(copy.seenAt()))) {
@@ -84,15 +86,32 @@ public final class Histories {
                 || behind.stream().anyMatch(other -> hasGoneOnWithout(other, copy));
     }
 
+    /**
+     * Whether a quorum had no later writes when this backup was taken. Before 3.5, etcd-manager
+     * also backs up a lone member, which may be stale. Such a backup has exactly that member's
+     * data.
+     */
+    boolean showsQuorum(DataCopy backup) {
+        boolean mayBeOfLoneMember =
+                quorum > 1
+                        && backup.isBeforeEtcd35()
+                        && copies.stream()
+                                .filter(DataCopy::isOfMember)
+                                .anyMatch(
+                                        member ->
+                                                member.includes(backup)
+                                                        && !member.hasHigherRevisionThan(backup));
+        return backup.isBackupByManager() && !mayBeOfLoneMember;
+    }
+
     /** Damage can shorten a log, and a backup does not record entries that wrote no key. */
     private static boolean isBehind(DataCopy other, DataCopy copy) {
-        if (!copy.isAfter(other) || other.hasDamagedWal()) {
+        if (other.includes(copy) || other.hasDamagedWal()) {
             return false;
         }
         return !other.is(DataCopy.Kind.S3_BACKUP)
-                || copy.position()
-                        .orElseThrow()
-                        .hasHigherRevisionThan(other.position().orElseThrow());
+                || copy.hasHigherRevisionThan(other)
+                || copy.hasOtherHistoryThan(other);
     }
 
     private static boolean hasGoneOnWithout(DataCopy other, DataCopy copy) {
@@ -100,9 +119,13 @@ public final class Histories {
                 other.is(DataCopy.Kind.S3_BACKUP)
                         ? other.seenAt()
                         : other.volume().map(Volume::createdAt).orElse(Instant.MIN);
+        if (wentOnAt.isAfter(copy.seenAt())) {
+            return true;
+        }
         boolean lacksCommit =
-                copy.position().orElseThrow().index() < other.position().orElseThrow().commit();
-        return wentOnAt.isAfter(copy.seenAt()) || other.isOfMember() && lacksCommit;
+                copy.position().orElseThrow().index() < other.position().orElseThrow().commit()
+                        && !copy.hasHigherRevisionThan(other);
+        return other.isOfMember() && (lacksCommit || other.hasServedSinceRestoreOver(copy));
     }
 
     private static boolean isRetiredByRestore(DataCopy copy) {
@@ -136,7 +159,7 @@ public final class Histories {
     boolean mayBeSpare(Volume volume) {
         return isCreatedByOthers(volume)
                 && copies.stream()
-                        .filter(copy -> copy.is(DataCopy.Kind.S3_BACKUP))
+                        .filter(DataCopy::isBackupByManager)
                         .noneMatch(backup -> isTakenFrom(volume, backup));
     }
 

@@ -76,7 +76,7 @@ record Lineage(List<DataCopy> copies, int quorum) {
         }
         boolean isOtherOurs = other.createdAt().isAfter(Instant.MIN);
         // etcd-manager backs up a cluster as soon as it has created it.
-        boolean hasLatestBackup = has(DataCopy::isOfMember) && has(copy -> copy.is(Kind.S3_BACKUP));
+        boolean hasLatestBackup = has(DataCopy::isOfMember) && has(DataCopy::isBackupByManager);
         return servedAt().isAfter(other.seenAt())
                 || (isOtherOurs ? createdAt().isAfter(other.createdAt()) : hasLatestBackup);
     }
@@ -112,7 +112,7 @@ record Lineage(List<DataCopy> copies, int quorum) {
     private Instant servedAt() {
         List<Instant> times = new ArrayList<>(List.of(createdAt(), quorumSeenAt(copies, quorum)));
         for (DataCopy copy : copies) {
-            if (copy.is(Kind.S3_BACKUP)) {
+            if (copy.isBackupByManager()) {
                 times.add(copy.seenAt());
             }
             copy.volume()

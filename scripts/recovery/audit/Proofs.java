@@ -15,6 +15,7 @@ import scripts.recovery.state.Observation;
 
 import store.BackupStore;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 
 /** The only reasons for which a copy leaves the list. docs/design.md explains each. */
 final class Proofs {
+    /** A backup is named once it is streamed (etcd-manager v3.0.20260707, pkg/backup/vfs.go). */
+    private static final Duration BACKUP_TAKES = Duration.ofMinutes(5);
+
     private final String etcd;
     private final Observation now;
     private final Kept kept;
@@ -85,11 +89,11 @@ final class Proofs {
         boolean areKeptMembersRead = keptMembers().allMatch(DataCopy::isRead);
         boolean canComparePositions = areKeptMembersRead || keepsOneCopy && !copy.isRead();
         if (canComparePositions) {
-            return source.isRead() && copy.isAfter(source);
+            return source.isRead() && !source.includes(copy);
         }
-        boolean hasHigherRevision =
-                source.position().filter(copy.position().get()::hasHigherRevisionThan).isPresent();
-        return keepsOneCopy && copy.is(DataCopy.Kind.S3_BACKUP) && hasHigherRevision;
+        return keepsOneCopy
+                && copy.is(DataCopy.Kind.S3_BACKUP)
+                && copy.hasHigherRevisionThan(source);
     }
 
     boolean isOfKeptHistory(DataCopy copy) {
@@ -144,7 +148,18 @@ final class Proofs {
         return known.readings().stream()
                 .filter(later -> !later.isOfMember() && later.seenAt().isAfter(item.time()))
                 .filter(later -> isOfKeptHistory(later) || histories.isReplaced(later))
+                .filter(later -> !isKnownToLack(later, item))
                 .anyMatch(later -> hasWritesOfItsTime(later, item));
+    }
+
+    /** A time proves nothing against a reading. */
+    private boolean isKnownToLack(DataCopy later, Item item) {
+        return known.of(item.name()).stream()
+                .filter(reading -> reading.identity().matches(later.identity()))
+                .anyMatch(
+                        reading ->
+                                reading.hasHigherRevisionThan(later)
+                                        || reading.hasOtherHistoryThan(later));
     }
 
     /**
@@ -153,7 +168,7 @@ final class Proofs {
      */
     private boolean hasWritesOfItsTime(DataCopy later, Item item) {
         if (later.is(DataCopy.Kind.S3_BACKUP)) {
-            return later.isRead();
+            return later.isRead() && standsFor(later, item);
         }
         Snapshot snapshot = now.facts().snapshots().get(later.name());
         if (SnapshotRecord.hidesItsAge(snapshot)) {
@@ -173,6 +188,14 @@ final class Proofs {
                 && isComparable
                 && !isNewVolume
                 && later.seenAt().minus(Content.ONE_SET).isAfter(item.time());
+    }
+
+    private boolean standsFor(DataCopy backup, Item item) {
+        boolean isInTurn = item.is(Item.Type.S3_BACKUP) && !BackupStore.isExport(item.name());
+        Instant begun = backup.seenAt().minus(isInTurn ? Duration.ZERO : BACKUP_TAKES);
+        return BackupStore.isPeriodic(backup.name())
+                && histories.showsQuorum(backup)
+                && begun.isAfter(item.time());
     }
 
     /** Whether a volume and its snapshot have the same writes, so that one stands for both. */

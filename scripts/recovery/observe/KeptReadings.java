@@ -1,5 +1,6 @@
 package scripts.recovery.observe;
 
+import cluster.Position;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -14,7 +15,6 @@ import image.Member;
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.UnusableCopy;
 
 import java.nio.file.Path;
@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Reads a source only if the {@link Handover} has no result under its key. Without a key, nothing
@@ -46,12 +45,7 @@ final class KeptReadings {
     }
 
     private record OfSalvage(
-            OfCopy copy,
-            RaftPosition end,
-            long commit,
-            long revision,
-            long writes,
-            boolean isWhole) {}
+            OfCopy copy, RaftPosition end, long commit, long writes, boolean isWhole) {}
 
     private record OfFolder(
             String folder,
@@ -132,7 +126,7 @@ final class KeptReadings {
             OfSalvage facts = kept.get().facts();
             return new Readings.Salvaged(
                     facts.copy.at(kept.get().files()),
-                    new Position(facts.end, facts.commit, OptionalLong.of(facts.revision)),
+                    Salvaging.position(facts.end, facts.commit, facts.copy.contents),
                     facts.writes,
                     facts.isWhole);
         }
@@ -143,7 +137,6 @@ final class KeptReadings {
                         OfCopy.of(found.files()),
                         at.end(),
                         at.commit(),
-                        at.revision().orElseThrow(),
                         found.writes(),
                         found.isWhole());
         handover.put(key, new Handover.Entry<>(facts, Optional.of(found.files().path())));

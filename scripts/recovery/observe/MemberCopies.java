@@ -11,7 +11,6 @@ import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.Reported;
 import scripts.recovery.state.UnusableCopy;
 
@@ -111,7 +110,7 @@ final class MemberCopies {
         long bytes = member.status(etcd).orElseThrow().databaseBytes();
         return new Readings.Salvaged(
                 new LocalCopy(packed, member.state().version(), bytes, contents),
-                Position.of(contents),
+                contents.position(),
                 0,
                 true);
     }

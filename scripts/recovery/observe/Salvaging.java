@@ -1,5 +1,8 @@
 package scripts.recovery.observe;
 
+import cluster.Position;
+import cluster.RaftPosition;
+
 import data.JoinedData;
 import data.MemberFiles;
 
@@ -10,7 +13,6 @@ import image.Revisions;
 
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.LocalCopy;
-import scripts.recovery.state.Position;
 
 import store.BackupFiles;
 
@@ -35,13 +37,15 @@ public final class Salvaging {
         DatabaseFile contents = joined.contents();
         Position position =
                 joined.entries() == 0
-                        ? Position.of(contents)
-                        : new Position(
-                                joined.end(),
-                                joined.commit(),
-                                OptionalLong.of(contents.revision()));
+                        ? contents.position()
+                        : position(joined.end(), joined.commit(), contents);
         return new Readings.Salvaged(
                 forNode(joined, version), position, joined.writes(), joined.isWhole());
+    }
+
+    static Position position(RaftPosition end, long commit, DatabaseFile base) {
+        return new Position(end, commit, OptionalLong.empty())
+                .with(base.revision(), base.applied());
     }
 
     /** A node replays a folder, and restores a packed database. */

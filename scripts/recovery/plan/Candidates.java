@@ -1,11 +1,13 @@
 package scripts.recovery.plan;
 
 import cluster.Content;
+import cluster.Position;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 
+import image.DatabaseFile;
 import image.Log;
 
 import scripts.recovery.state.DataCopy;
@@ -16,7 +18,6 @@ import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
 
@@ -198,7 +199,44 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                 atLeast.position().isPresent()
                         && others.stream().allMatch(other -> covers(atLeast, other));
         DataCopy exact = isEnough ? atLeast : fromWal(disk, Kind.MEMBER);
-        return exact.position().isPresent() ? exact : atLeast;
+        if (exact.position().isEmpty()) {
+            return atLeast;
+        }
+        boolean isOpen = others.stream().anyMatch(other -> needsRevision(exact, other));
+        return isOpen ? withDatabase(disk, exact) : exact;
+    }
+
+    /**
+     * A member that has restarted without a quorum does not answer. Its WAL alone must neither
+     * discard it, nor outrank a copy from after a restore, because that restarts the Raft index.
+     */
+    private static boolean needsRevision(DataCopy member, DataCopy other) {
+        if (!other.isRead() || !member.identity().matches(other.identity())) {
+            return false;
+        }
+        if (member.revision() > 0) {
+            boolean isUndecided = !member.includes(other) && !other.includes(member);
+            return other.hasHigherRevisionThan(member)
+                    && (isUndecided || member.includes(other) && isRestored(other));
+        }
+        return !member.includes(other) || isRestored(other);
+    }
+
+    private static boolean isRestored(DataCopy copy) {
+        return copy.position().filter(Position::isRestored).isPresent();
+    }
+
+    private DataCopy withDatabase(MemberDisk disk, DataCopy member) throws Halt {
+        try {
+            DatabaseFile database =
+                    sources.salvage(etcd, disk, disk.token(), Rebuild.Data.CURRENT, now)
+                            .files()
+                            .contents();
+            return member.at(
+                    member.position().orElseThrow().with(database.revision(), database.applied()));
+        } catch (UnusableCopy damaged) {
+            return member;
+        }
     }
 
     /** A volume that no node has used since its snapshot is read through that. */
@@ -261,7 +299,7 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                 dataOf(disk),
                 disk.volume(),
                 disk.identity(etcd).withIdsOf(wal),
-                wal.map(log -> Position.of(log, disk.revision(etcd))),
+                wal.map(log -> log.position(disk.revision(etcd))),
                 "");
     }
 

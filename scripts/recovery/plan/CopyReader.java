@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.Position;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -17,9 +18,10 @@ import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Identity;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
+
+import store.BackupStore;
 
 import java.util.List;
 import java.util.Optional;
@@ -47,13 +49,14 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
     DataCopy backup(Rebuild.Data backup) throws Halt {
         try {
             DatabaseFile file = sources.fetch(etcd, backup, now).contents();
+            Position end = file.position();
             return new DataCopy(
                     DataCopy.Kind.S3_BACKUP,
                     "",
                     backup,
                     Optional.empty(),
                     Identity.UNKNOWN.withPeers(file.members()),
-                    Optional.of(Position.of(file)),
+                    Optional.of(BackupStore.isExport(backup.name()) ? end.asExport() : end),
                     now.record().of(etcd).rejection(backup).orElse(""));
         } catch (UnusableCopy unreadable) {
             return unreadBackup(backup, unreadable.getMessage());
@@ -106,7 +109,7 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
         Set<String> others = new TreeSet<>(read.copies().stream().map(Copy::token).toList());
         others.remove(contents.token());
         Optional<Position> end =
-                contents.canStart() ? Optional.of(Position.of(contents)) : endOfDamaged(read);
+                contents.canStart() ? Optional.of(read.position()) : endOfDamaged(read);
         Identity identity =
                 new Identity(Set.of(), contents.token(), others)
                         .with(List.of(contents.id(), contents.cluster()))
@@ -133,14 +136,6 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
                             .anyMatch(finding -> finding.kind() == Member.Kind.RUINED);
             return Optional.of(NO_ENTRY).filter(any -> read.copies().isEmpty() && !isRuined);
         }
-        long applied = files.get().applied();
-        Position end =
-                read.data().lastIndex() >= applied
-                        ? Position.of(read.data())
-                        : new Position(
-                                RaftPosition.withUnknownTerm(applied),
-                                applied,
-                                OptionalLong.of(files.get().revision()));
-        return Optional.of(end).filter(at -> at.index() > 0);
+        return files.map(Copy::position).filter(at -> at.index() > 0);
     }
 }

@@ -6,7 +6,6 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
@@ -124,7 +123,7 @@ record FormerCluster(
                 new Rebuild.Data(name, 0, name),
                 disk.volume(),
                 trashed.identity().withIdsOf(wal),
-                wal.map(log -> Position.of(log, OptionalLong.empty())),
+                wal.map(log -> log.position(OptionalLong.empty())),
                 "");
     }
 

@@ -207,7 +207,10 @@ final class Methods {
             return best.is(DataCopy.Kind.MEMBER)
                     && selection.ranking().copies().stream()
                             .filter(copy -> copy.data().name().equals(set.name()))
-                            .allMatch(selection.ranking()::isCurrent);
+                            .allMatch(
+                                    copy ->
+                                            selection.ranking().isCurrent(copy)
+                                                    && !copy.hasOtherHistoryThan(best));
         }
         return best.data().name().equals(set.name()) && best.data().salvage() == null;
     }

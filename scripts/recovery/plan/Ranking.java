@@ -54,7 +54,7 @@ public final class Ranking {
         return ordered;
     }
 
-    /** Not a sort, because the order is partial if a term or a position is unknown. */
+    /** Not a sort, because the order is partial if a position is unknown, or histories differ. */
     private static List<DataCopy> newestFirst(List<DataCopy> all) {
         List<DataCopy> left = new ArrayList<>(all);
         left.sort(Comparator.comparing(DataCopy::kind));
@@ -62,11 +62,7 @@ public final class Ranking {
         while (!left.isEmpty()) {
             DataCopy newest =
                     left.stream()
-                            .reduce(
-                                    (one, other) ->
-                                            other.isAfter(one) && !one.includes(other)
-                                                    ? other
-                                                    : one)
+                            .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
                             .orElseThrow();
             left.remove(newest);
             ordered.add(newest);

@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import cluster.Position;
 import cluster.Problem;
 import cluster.Snapshot;
 
@@ -13,7 +14,6 @@ import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.Position;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.UnusableCopy;
 

@@ -118,7 +118,7 @@ public record RebuildSources(Readings readings) {
         }
         return saved.stream()
                 .filter(DataCopy::isRead)
-                .reduce((one, other) -> other.isAfter(one) ? other : one)
+                .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
                 .map(DataCopy::data)
                 .map(data -> new Rebuild.Data(name, data.at(), data.location(), data.salvage()));
     }

@@ -58,7 +58,9 @@ public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Insta
         Optional<DataCopy> backup =
                 ranking.copies().stream()
                         .filter(copy -> copy.is(Kind.S3_BACKUP))
-                        .max(Comparator.comparing(DataCopy::seenAt))
+                        .max(
+                                Comparator.comparing(DataCopy::isBackupByManager)
+                                        .thenComparing(DataCopy::seenAt))
                         .filter(copy -> ranking.isCurrent(copy));
         boolean usesSurvivor =
                 used.filter(copy -> copy.isOfMember() && !copy.is(Kind.TRASHCAN)).isPresent();

@@ -13,6 +13,8 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
+import store.BackupStore;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +38,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         return new CopyReader(sources, now, etcd);
     }
 
-    /** The newest readable S3 backup, and the same among each member's snapshots. */
+    /** The newest readable S3 backups, and the same among each member's snapshots. */
     List<DataCopy> restorable() throws Halt {
         List<DataCopy> copies = newest(List.of());
         copies.removeIf(CopyReader::isTorn);
@@ -131,9 +133,38 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
                         .toList();
     }
 
+    /** The newest that etcd-manager took, and the exports and kept copies from after it. */
     private List<DataCopy> backups(boolean hasSurvivor) throws Halt {
+        List<Rebuild.Data> periodic = new ArrayList<>(backups());
+        periodic.removeIf(backup -> !BackupStore.isPeriodic(backup.name()));
+        List<DataCopy> copies = read(periodic, hasSurvivor, read -> hasNewest(read, hasSurvivor));
+        long readUntil =
+                copies.stream()
+                        .filter(DataCopy::isRead)
+                        .mapToLong(copy -> copy.data().at())
+                        .min()
+                        .orElse(0);
+        List<Rebuild.Data> others = new ArrayList<>(backups());
+        others.removeIf(backup -> periodic.contains(backup) || backup.at() < readUntil);
+        copies.addAll(read(others, hasSurvivor, read -> false));
+        return copies;
+    }
+
+    /** Before etcd 3.5, the last ones can all be those of a stale survivor. */
+    private boolean hasNewest(List<DataCopy> backups, boolean hasSurvivor) {
+        List<DataCopy> intact = backups.stream().filter(DataCopy::isRead).toList();
+        boolean mayBeStale =
+                hasSurvivor
+                        && now.etcd(etcd).quorum() > 1
+                        && intact.stream().anyMatch(DataCopy::isBeforeEtcd35);
+        return intact.stream().map(DataCopy::revision).distinct().count() > (mayBeStale ? 1 : 0);
+    }
+
+    private List<DataCopy> read(
+            List<Rebuild.Data> backups, boolean hasSurvivor, Predicate<List<DataCopy>> isEnough)
+            throws Halt {
         List<DataCopy> copies = new ArrayList<>();
-        for (Rebuild.Data backup : backups().stream().limit(MOST_BACKUPS).toList()) {
+        for (Rebuild.Data backup : backups.stream().limit(MOST_BACKUPS).toList()) {
             try {
                 copies.add(reader().backup(backup));
             } catch (Halt failed) {
@@ -145,7 +176,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
                 copies.add(CopyReader.unreadBackup(backup, failed.getMessage()));
                 break;
             }
-            if (copies.stream().anyMatch(DataCopy::isRead)) {
+            if (isEnough.test(copies)) {
                 break;
             }
         }

@@ -1,6 +1,8 @@
 package scripts.recovery.state;
 
+import cluster.CopyOrder;
 import cluster.Facts;
+import cluster.Position;
 import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -8,9 +10,12 @@ import cluster.Volume;
 
 import restore.RolledBackData;
 
+import store.BackupStore;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * A member, a snapshot or an S3 backup, and what was read from it.
@@ -105,22 +110,44 @@ public record DataCopy(
         return position.map(at -> at.revision().orElse(0)).orElse(0L);
     }
 
-    public boolean isAfter(DataCopy other) {
-        return position.isPresent()
-                && other.position.isPresent()
-                && position.get().end().isAfter(other.position.get().end());
+    /** Whether it is known to have every write of another copy with the same ids. */
+    public boolean includes(DataCopy other) {
+        return compares(other, (own, its) -> CopyOrder.of(own, its) == CopyOrder.INCLUDES);
     }
 
-    /** Whether it is known to have every write of another copy of the same history. */
-    public boolean includes(DataCopy other) {
-        if (position.isEmpty() || other.position.isEmpty()) {
-            return false;
-        }
-        boolean hasItsRevision =
-                other.is(Kind.S3_BACKUP)
-                        && position.get().revision().orElse(-1)
-                                >= other.position.get().revision().orElseThrow();
-        return hasItsRevision || !other.isAfter(this);
+    public boolean isPreferredTo(DataCopy other) {
+        return compares(other, CopyOrder::isPreferred);
+    }
+
+    public boolean hasOtherHistoryThan(DataCopy other) {
+        return compares(other, CopyOrder::historiesDiffer);
+    }
+
+    public boolean hasHigherRevisionThan(DataCopy other) {
+        return compares(other, Position::hasHigherRevisionThan);
+    }
+
+    /** Whether it has served since a restore by hand that replaced the other's history. */
+    public boolean hasServedSinceRestoreOver(DataCopy other) {
+        return compares(
+                other, (own, its) -> own.hasHadLeader() && CopyOrder.isRestoredAfter(own, its));
+    }
+
+    /** False if either position is unknown. */
+    private boolean compares(DataCopy other, BiPredicate<Position, Position> claim) {
+        return position.isPresent()
+                && other.position.isPresent()
+                && claim.test(position.get(), other.position.get());
+    }
+
+    /** An export's time is that of a file, and does not show that its cluster was up then. */
+    public boolean isBackupByManager() {
+        return is(Kind.S3_BACKUP) && !BackupStore.isExport(data.name());
+    }
+
+    /** For a backup that was read. Only later versions store the Raft term in the database. */
+    public boolean isBeforeEtcd35() {
+        return position.filter(at -> at.end().term() == 0).isPresent();
     }
 
     public Rebuild.Origin origin() {

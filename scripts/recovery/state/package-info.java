@@ -38,7 +38,6 @@
 //SOURCES Observation.java
 //SOURCES Peer.java
 //SOURCES Placement.java
-//SOURCES Position.java
 //SOURCES Rebuild.java
 //SOURCES RecordFile.java
 //SOURCES RecoveryRecord.java

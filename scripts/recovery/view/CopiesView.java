@@ -1,5 +1,7 @@
 package scripts.recovery.view;
 
+import cluster.Position;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 
 import report.Report;
@@ -13,7 +15,6 @@ import scripts.recovery.plan.Ranking;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
 import scripts.recovery.state.DataCopy;
-import scripts.recovery.state.Position;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

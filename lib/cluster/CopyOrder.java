@@ -1,0 +1,106 @@
+package cluster;
+
+/**
+ * Whether one copy of an etcd cluster has every write of another. Both must have the same ids.
+ *
+ * <p>The ids do not prove a common history: {@code etcdctl snapshot restore} with the same token
+ * keeps them and restarts the Raft index, and a restore of volumes reuses the indexes. So a copy
+ * includes another only if the revision, the index and the term all fit one history.
+ */
+public enum CopyOrder {
+    /** Also if both have the same writes. */
+    INCLUDES,
+    IS_INCLUDED,
+    CANNOT_TELL;
+
+    /** More than the entries with which an export's etcd removes its peers and elects itself. */
+    private static final long ENTRIES_OF_EXPORT = 20;
+
+    /** Elections, leases and failed transactions add entries that leave the revision as it is. */
+    private static final long USUAL_IDLE_ENTRIES = 1000;
+
+    private static final long USUAL_IDLE_ENTRIES_PER_WRITE = 10;
+
+    public static CopyOrder of(Position one, Position other) {
+        if (historiesDiffer(one, other)) {
+            return CANNOT_TELL;
+        }
+        if (reaches(one, other)) {
+            return INCLUDES;
+        }
+        return reaches(other, one) ? IS_INCLUDED : CANNOT_TELL;
+    }
+
+    /** Whether it is the better default. That proves nothing about the other's writes. */
+    public static boolean isPreferred(Position one, Position other) {
+        CopyOrder order = of(other, one);
+        if (order != CANNOT_TELL) {
+            return order == IS_INCLUDED;
+        }
+        if (one.hasHigherRevisionThan(other) || other.hasHigherRevisionThan(one)) {
+            return one.hasHigherRevisionThan(other);
+        }
+        return one.end().isAfter(other.end());
+    }
+
+    public static boolean historiesDiffer(Position one, Position other) {
+        return contradicts(one, other) || contradicts(other, one);
+    }
+
+    private static boolean contradicts(Position one, Position other) {
+        return outruns(one, other) || lacksCommit(one, other) || isRestoredAfter(one, other);
+    }
+
+    /** Whether its revision is higher than the other's history could have had at that index. */
+    private static boolean outruns(Position one, Position other) {
+        if (other.applied().isEmpty()) {
+            return false;
+        }
+        long entries = indexOfRevision(one) - (other.applied().getAsLong() - addedEntries(other));
+        return one.revision().orElse(0) > other.revision().orElseThrow() + Math.max(0, entries);
+    }
+
+    /** The leader of a later term has every committed entry (Raft, 5.4.3). */
+    private static boolean lacksCommit(Position one, Position other) {
+        boolean hasLaterTerm = other.end().term() > 0 && one.end().term() > other.end().term();
+        return hasLaterTerm && one.index() <= Math.min(other.commit(), other.index());
+    }
+
+    /**
+     * Whether a restore seems to have begun its history, and the other's longer log to be from
+     * before that. After a restore of old data, the discarded history is ahead in every number.
+     */
+    public static boolean isRestoredAfter(Position one, Position other) {
+        boolean isShorter = one.index() < other.index() - addedEntries(other);
+        if (!one.isRestored() || !isShorter || other.revision().isEmpty()) {
+            return false;
+        }
+        return !other.isRestored() || hasTooFewWritesBetween(one, other);
+    }
+
+    /** Tells the histories apart if an earlier restore began the other one too. */
+    private static boolean hasTooFewWritesBetween(Position shorter, Position longer) {
+        if (shorter.revision().isEmpty()) {
+            return false;
+        }
+        long writes = longer.revision().getAsLong() - shorter.revision().getAsLong();
+        long idle = indexOfRevision(longer) - indexOfRevision(shorter) - writes;
+        return idle > Math.max(USUAL_IDLE_ENTRIES, USUAL_IDLE_ENTRIES_PER_WRITE * writes);
+    }
+
+    /** Within one history, either the revision or the Raft log can show it. */
+    private static boolean reaches(Position one, Position other) {
+        long needed = other.highestRevision().orElse(Long.MAX_VALUE);
+        RaftPosition end = new RaftPosition(one.end().term(), one.index() - addedEntries(one));
+        return one.revision().orElse(0) >= needed || !other.end().isAfter(end);
+    }
+
+    /** At this index or earlier, it had its known revision. */
+    private static long indexOfRevision(Position copy) {
+        return copy.applied().orElse(copy.index());
+    }
+
+    private static long addedEntries(Position copy) {
+        return copy.sign() == Position.Sign.EXPORTED ? ENTRIES_OF_EXPORT : 0;
+    }
+}
