@@ -78,12 +78,19 @@ write_fat_jar() { # into $new/jar. JBang fetches one file for an alias, so this 
     mkdir "$new/merged" && cd "$new/merged" || return
     for each in "$build"/jars/*.jar; do "$jar_tool" -J-XX:TieredStopAtLevel=1 -x -f "$each" || return; done
     rm -rf module-info.class META-INF/versions
-    rm -rf META-INF/maven google # Only builds read these, and Lambda limits the size of this jar.
+    remove_unusable_files
     mkdir runbooks && cp "$folder"/runbooks/*.sh runbooks || return # recover runs them
     printf 'Manifest-Version: 1.0\nMain-Class: launcher.PackagedCommands\nBuild-Jdk: 17\n' >META-INF/MANIFEST.MF
     find . -type f -exec touch -t 198001010000 {} +
     { echo META-INF/MANIFEST.MF && find . -type f ! -name MANIFEST.MF | LC_ALL=C sort; } >"$new/list"
     "$jar_tool" -c -M -f "$new/jar" "@$new/list"
+}
+
+remove_unusable_files() { # Lambda limits the size of the fat jar.
+    rm -rf META-INF/maven google # Only builds read these.
+    # EC2's asynchronous client needs an asynchronous HTTP client, and the jar has none.
+    ec2=software/amazon/awssdk/services/ec2
+    rm -f "$ec2"/*AsyncClient*.class "$ec2"/waiters/*AsyncWaiter*.class "$ec2"/paginators/*Publisher*.class
 }
 
 add_alias() { # name, description. What rehearses an incident needs a clone.
