@@ -11,13 +11,12 @@ import java.util.Optional;
  * @param cluster the id of the etcd cluster whose data it is; empty where there is none
  * @param member  the member that the data names; empty where it names none
  * @param members those of the etcd cluster, as the data lists them
- * @param term    of the last entry of the log; 0 where none was read
- * @param index   of that entry
+ * @param position its term and index are 0 if no WAL was read
  * @param id      of the member. One that rejoins on an empty volume gets another
  * @param ids     of all members, as the data lists them
  * @param age     of the snapshot, when it was read
  */
-public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index,
+public record Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, Position position,
                       String id, List<String> ids, Duration age) {
     /** A node formats a blank volume as soon as it holds it, and a living quorum fills it within minutes. */
     public static final Duration JOINING = Duration.ofMinutes(15);
@@ -27,7 +26,7 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
     public static final Duration ONE_SET = Duration.ofMinutes(1);
 
     public Content(Kind kind, String cluster, Optional<Membership> member, List<String> members, long term, long index) {
-        this(kind, cluster, member, members, term, index, "", List.of(), Duration.ZERO);
+        this(kind, cluster, member, members, Position.ofWal(term, index), "", List.of(), Duration.ZERO);
     }
 
     public Content(Kind kind, String cluster) {
@@ -36,22 +35,40 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
 
     /** The same data, once the tags name its member. */
     Content fitting() {
-        return new Content(Kind.SOUND, cluster, member, members, term, index, id, ids, age);
+        return new Content(Kind.SOUND, cluster, member, members, position, id, ids, age);
     }
 
     /** The last entry of its log. */
     public RaftPosition end() {
-        return new RaftPosition(term, index);
+        return position.end();
     }
 
+    public long term() {
+        return end().term();
+    }
+
+    public long index() {
+        return end().index();
+    }
+
+    /** Whether its log would win an election. After a restore by hand, it may still have older data. */
     boolean isNewerThan(Content other) {
         return end().isAfter(other.end());
+    }
+
+    public boolean hasOtherHistoryThan(Content other) {
+        return isOfSameCluster(other) && CopyOrder.historiesDiffer(position, other.position);
+    }
+
+    /** Whether the other data continues this one. */
+    boolean isContinuedBy(Content other) {
+        return isOfSameCluster(other) && other.isNewerThan(this) && !hasOtherHistoryThan(other);
     }
 
     /** Whether its log was behind that of the same etcd cluster, when the other one was saved or later. */
     boolean isBehind(Content other) {
         boolean isSeenSince = age.compareTo(other.age.plus(ONE_SET)) <= 0;
-        return isSeenSince && isOfSameCluster(other) && other.isNewerThan(this);
+        return isSeenSince && isContinuedBy(other);
     }
 
     /** Whether the member of this data lets the one of the older data in no more. It was removed, or made anew under its name. */
@@ -94,7 +111,7 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
             return Optional.empty();
         }
         Duration since = Duration.between(snapshot.startAt(), now);
-        return Optional.of(new Content(kind, cluster, member, members, term, index, id, ids, since));
+        return Optional.of(new Content(kind, cluster, member, members, position, id, ids, since));
     }
 
     /** Whether a node had taken the volume just before the snapshot, so that a quorum may have filled it since. */

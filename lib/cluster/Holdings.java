@@ -80,10 +80,13 @@ public final class Holdings {
         if (wentBackBehind(volume, other) || wentBackBehind(other, volume)) {
             return Standing.RIVAL;
         }
+        boolean isTwin = own.member().equals(its.member());
+        if (isTwin && own.hasOtherHistoryThan(its)) {
+            return Standing.RIVAL;
+        }
         boolean isDropped = its.hasDropped(own) && (volume.equals(other) || its.isNewerThan(own));
         boolean isEqual = !own.isNewerThan(its) && !its.isNewerThan(own);
         boolean isBehind = own.isBehind(its) || isEqual && isPreferred(other, volume);
-        boolean isTwin = own.member().equals(its.member());
         return isDropped || isTwin && isBehind ? Standing.OUTDATED : Standing.NEWEST;
     }
 
@@ -227,7 +230,7 @@ public final class Holdings {
         }
         Content own = data(volume);
         boolean isOfMember = own.member().isPresent() && own.member().equals(saved.member());
-        return isOfMember && own.isOfSameCluster(saved) && saved.isNewerThan(own);
+        return isOfMember && own.isContinuedBy(saved);
     }
 
     /** Whether any of the other data shows that the member was removed or recreated. */
@@ -291,7 +294,9 @@ public final class Holdings {
                 continue;
             }
             Content log = facts.contents().get(voter.id());
-            if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
+            if (!facts.isKnown(voter, Content.Kind.SOUND)
+                    || log.index() == 0
+                    || !log.isCurrent()) {
                 return false;
             }
             logs.add(log);

@@ -27,6 +27,11 @@ public record Position(
         this(end, commit, revision, OptionalLong.empty(), Sign.NONE);
     }
 
+    /** If only the end of a WAL is known. */
+    public static Position ofWal(long term, long index) {
+        return new Position(new RaftPosition(term, index), 0, OptionalLong.empty());
+    }
+
     /** For a copy without a WAL, such as a backup. */
     public static Position committed(RaftPosition end) {
         return new Position(end, end.index(), OptionalLong.empty());

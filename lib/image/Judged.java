@@ -7,11 +7,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import image.Member.Peer;
 import cluster.Content;
+import cluster.Position;
 import cluster.QuorumJudgement;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -118,8 +120,11 @@ public record Judged(String etcd, List<Inspected> snapshots, int voters, List<In
                 continue;
             }
             Content.Kind kind = kindOf(i, most, peers);
-            contents.put(i.resource(), new Content(kind, data.cluster(), i.membership(), i.members(), data.lastTerm(),
-                    data.lastIndex(), data.id(), data.peers().stream().map(Peer::id).toList(), Duration.ZERO));
+            // Elections go by the WAL, even if the database is ahead of it.
+            Position position = Optional.of(i.position()).filter(at -> at.end().equals(data.end()))
+                    .orElse(Position.ofWal(data.lastTerm(), data.lastIndex()));
+            contents.put(i.resource(), new Content(kind, data.cluster(), i.membership(), i.members(), position,
+                    data.id(), data.peers().stream().map(Peer::id).toList(), Duration.ZERO));
         }
         return contents;
     }

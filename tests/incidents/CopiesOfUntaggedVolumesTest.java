@@ -8,6 +8,7 @@ import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.Facts;
 import cluster.Membership;
+import cluster.Position;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -199,8 +200,7 @@ class CopiesOfUntaggedVolumesTest {
                 token + of.etcd(),
                 Optional.of(of),
                 MEMBERS,
-                2,
-                index,
+                Position.ofWal(2, index),
                 of.member(),
                 MEMBERS,
                 Duration.ZERO);

@@ -10,6 +10,7 @@ import cluster.MemberSpec;
 import cluster.Membership;
 import cluster.Plan;
 import cluster.PlannedChange;
+import cluster.Position;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
@@ -286,8 +287,7 @@ final class Commands {
                 data.token(),
                 Optional.of(member),
                 members,
-                data.term(),
-                data.log().size(),
+                Position.ofWal(data.term(), data.log().size()),
                 String.valueOf(data.id()),
                 ids,
                 Duration.ZERO);

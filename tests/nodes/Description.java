@@ -168,9 +168,13 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
                             .map(name -> "\"alarm:" + name + "\"")
                             .collect(Collectors.joining(","));
             out.accept(
-                    "status=[{\"Status\":{\"header\":{\"revision\":%d,\"member_id\":%d},\"leader\":%d,\"errors\":[%s]}}]"
+                    "status=[{\"Status\":{\"header\":{\"revision\":%d,\"member_id\":%d},\"leader\":%d,\"raftIndex\":%d,\"errors\":[%s]}}]"
                             .formatted(
-                                    data.revision(), data.id(), leaderOf(member, quorum), alarms));
+                                    data.revision(),
+                                    data.id(),
+                                    leaderOf(member, quorum),
+                                    data.keys().size(),
+                                    alarms));
         }
         if (quorum.serves(member.node())) {
             String pairs =

@@ -13,6 +13,7 @@ import cluster.Instance;
 import cluster.LiveTags;
 import cluster.Membership;
 import cluster.OwnTags;
+import cluster.Position;
 import cluster.Problem;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
@@ -260,8 +261,7 @@ class RecoveryPlannerTest {
                             "1",
                             of,
                             five,
-                            2,
-                            index,
+                            Position.ofWal(2, index),
                             member,
                             five,
                             Duration.ZERO));

@@ -92,15 +92,11 @@ public final class Histories {
      * data.
      */
     boolean showsQuorum(DataCopy backup) {
-        boolean mayBeOfLoneMember =
-                quorum > 1
-                        && backup.isBeforeEtcd35()
-                        && copies.stream()
-                                .filter(DataCopy::isOfMember)
-                                .anyMatch(
-                                        member ->
-                                                member.includes(backup)
-                                                        && !member.hasHigherRevisionThan(backup));
+        boolean hasDataOfMember =
+                copies.stream()
+                        .filter(copy -> copy.isOfMember() && !copy.hasHigherRevisionThan(backup))
+                        .anyMatch(member -> member.includes(backup));
+        boolean mayBeOfLoneMember = quorum > 1 && backup.isBeforeEtcd35() && hasDataOfMember;
         return backup.isBackupByManager() && !mayBeOfLoneMember;
     }
 

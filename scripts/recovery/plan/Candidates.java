@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Reads the members of one etcd cluster, and the stored copies that may be better. */
 record Candidates(RebuildSources sources, Observation now, String etcd) {
@@ -202,28 +201,21 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         if (exact.position().isEmpty()) {
             return atLeast;
         }
-        boolean isOpen = others.stream().anyMatch(other -> needsRevision(exact, other));
-        return isOpen ? withDatabase(disk, exact) : exact;
+        boolean needsDatabase = others.stream().anyMatch(other -> needsDatabase(exact, other));
+        return needsDatabase ? withDatabase(disk, exact) : exact;
     }
 
     /**
-     * A member that has restarted without a quorum does not answer. Its WAL alone must neither
-     * discard it, nor outrank a copy from after a restore, because that restarts the Raft index.
+     * A member that has restarted without a quorum does not tell its revision. Its WAL alone must
+     * neither discard it, nor outrank a copy from after a restore, which restarts the Raft index.
      */
-    private static boolean needsRevision(DataCopy member, DataCopy other) {
+    private static boolean needsDatabase(DataCopy member, DataCopy other) {
         if (!other.isRead() || !member.identity().matches(other.identity())) {
             return false;
         }
-        if (member.revision() > 0) {
-            boolean isUndecided = !member.includes(other) && !other.includes(member);
-            return other.hasHigherRevisionThan(member)
-                    && (isUndecided || member.includes(other) && isRestored(other));
-        }
-        return !member.includes(other) || isRestored(other);
-    }
-
-    private static boolean isRestored(DataCopy copy) {
-        return copy.position().filter(Position::isRestored).isPresent();
+        boolean isClearlyBehind = member.revision() > 0 && other.includes(member);
+        boolean mayLackWrites = !member.includes(other) || other.isRestored();
+        return other.revision() > member.revision() && mayLackWrites && !isClearlyBehind;
     }
 
     private DataCopy withDatabase(MemberDisk disk, DataCopy member) throws Halt {
@@ -279,7 +271,7 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                                     commit,
                                     disk.revision(etcd)));
         } else if (saved.isPresent() && disk.node().isEmpty() && !hasFailed) {
-            position = Optional.of(new Position(saved.get().end(), 0, OptionalLong.empty()));
+            position = saved.map(Content::position);
         }
         return new DataCopy(
                 Kind.MEMBER,

@@ -127,6 +127,10 @@ public record DataCopy(
         return compares(other, Position::hasHigherRevisionThan);
     }
 
+    public boolean isRestored() {
+        return position.filter(Position::isRestored).isPresent();
+    }
+
     /** Whether it has served since a restore by hand that replaced the other's history. */
     public boolean hasServedSinceRestoreOver(DataCopy other) {
         return compares(

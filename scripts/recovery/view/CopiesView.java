@@ -57,20 +57,27 @@ record CopiesView(RecoveryPlan plan) {
                 copy.isOfMember()
                         ? ""
                         : TimeText.shortAge(copy.seenAt(), plan.now().time()) + " old";
-        String position =
-                copy.position()
-                        .filter(at -> at.index() > 0)
-                        .map(at -> "Raft index " + at.index())
-                        .orElse("");
+        Optional<Position> position = copy.position().filter(at -> at.index() > 0);
+        String revision = position.map(CopiesView::revision).orElse("");
+        String index = position.map(at -> "index " + at.index()).orElse("");
         boolean awaitsRemount =
                 copy.is(DataCopy.Kind.MEMBER)
                         && plan.failedVolumes().stream()
                                 .anyMatch(each -> each.id().equals(copy.name()));
         if (awaitsRemount) {
-            return Row.of(Tone.PLAIN, "   ?").and(copy.description(), "", "", "not read yet");
+            return Row.of(Tone.PLAIN, "   ?").and(copy.description(), "", "", "", "not read yet");
         }
         return Row.of(isUsed ? Tone.GOOD : Tone.PLAIN, isUsed ? "used" : "  --")
-                .and(copy.description(), position, age, standing);
+                .and(copy.description(), revision, index, age, standing);
+    }
+
+    /** A plus says that the WAL has entries after that revision. */
+    private static String revision(Position at) {
+        if (at.revision().isEmpty()) {
+            return "revision unknown";
+        }
+        long least = at.revision().getAsLong();
+        return "revision " + least + (at.highestRevision().orElse(least) > least ? "+" : "");
     }
 
     private static String remark(DataCopy copy, Selection selection) {

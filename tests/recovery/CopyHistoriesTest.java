@@ -1,0 +1,129 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.ControlPlane;
+import nodes.EtcdData;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.World;
+
+import support.Harness;
+
+import java.time.Instant;
+import java.util.List;
+
+/** Copies whose Raft index or name says the opposite of their keys, after an act by hand. */
+@Tag("ci")
+class CopyHistoriesTest extends ModelFixture {
+    private static final String ONLY_A = "CURRENT NO_VOLUME NO_VOLUME";
+    private static final List<String> LATE_KEYS = List.of("/k/1", "/k/late");
+
+    /** etcdctl snapshot restore keeps the ids and the revision, and restarts the Raft index. */
+    private EtcdData restoredByHand(String member, long revision) {
+        return outage.data("main", member, 0).with(LATE_KEYS).bumpedTo(revision);
+    }
+
+    private void assertKeepsLateKeysAndNames(String copy) {
+        Harness.Ran plan = outage.recover();
+        assertTrue(plan.texts("excluded_copies", "name").contains(copy), plan.shown());
+        outage.recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
+        assertEquals(LATE_KEYS, outage.keys());
+    }
+
+    private String snapshotOfB() {
+        return outage.account.cloud().snapshots().stream()
+                .filter(snapshot -> snapshot.volumeId().equals(RecoverFixture.main("b")))
+                .findFirst()
+                .orElseThrow()
+                .id();
+    }
+
+    /** At revision 4, older data was restored, so the snapshots are ahead in every number. */
+    @ParameterizedTest
+    @CsvSource({"20,true,true", "20,false,false", "4,false,true", "4,true,false"})
+    void a_survivor_of_a_restore_by_hand_is_kept_and_the_snapshots_from_before_are_named(
+            long revision, boolean hasBackup, boolean answers) {
+        start(ONLY_A, "NEWER", "MISSING");
+        change("a", data -> restoredByHand("a", revision));
+        outage.nodes.member("main", "a").pod().hasServed = answers;
+        if (hasBackup) {
+            backUp(restoredByHand("", revision), ModelOutage.timeOf(9));
+        }
+        assertKeepsLateKeysAndNames(snapshotOfB());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20, 4})
+    void a_backup_from_after_a_restore_by_hand_outranks_the_snapshots_from_before(long revision) {
+        start("NO_VOLUME NO_VOLUME NO_VOLUME", "NEWER", "MISSING");
+        backUp(restoredByHand("", revision), ModelOutage.timeOf(9));
+        assertKeepsLateKeysAndNames(snapshotOfB());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_survivor_that_missed_a_restore_by_hand_does_not_outrank_the_backup(boolean answers) {
+        start(ONLY_A, "MISSING", "MISSING");
+        outage.nodes.member("main", "a").pod().hasServed = answers;
+        backUp(restoredByHand("", 20), ModelOutage.timeOf(9));
+        assertKeepsLateKeysAndNames(RecoverFixture.main("a"));
+    }
+
+    @Test
+    void the_table_shows_the_revision_of_each_copy() {
+        start(ONLY_A, "NEWER", "MISSING");
+        change("a", data -> restoredByHand("a", 20));
+        outage.nodes.member("main", "a").pod().hasServed = true;
+        String screen = screen();
+        assertTrue(screen.contains("used member a revision 20 index 2"), screen);
+        assertTrue(screen.contains("in night-1 revision 4+ index 4"), screen);
+        assertFalse(screen.contains("that the surviving data lacks"), screen);
+    }
+
+    private String export(int keys, Instant at, int number) {
+        String name = "0-kept-" + at + "-" + number;
+        for (World.StoredObject file : ControlPlane.backup(outage.data("main", "", keys), at)) {
+            String key = file.key().replace(at + "-000001", name);
+            outage.account.cloud().put(new World.StoredObject(file.bucket(), key, file.text(), at));
+        }
+        return name;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void exports_of_a_stale_member_do_not_hide_the_newest_backup(int exports) {
+        start("BEHIND NO_VOLUME NO_VOLUME", "MISSING", "NEWER");
+        for (int n = 0; n < exports; n++) {
+            export(Combination.BEHIND, ModelOutage.timeOf(10), 950_000 + n);
+        }
+        assertRecovers(5);
+    }
+
+    @Test
+    void an_export_of_a_member_that_is_gone_is_used_if_it_is_ahead() {
+        start("BEHIND NO_VOLUME NO_VOLUME", "MISSING", "NEWER");
+        export(Combination.ALL, ModelOutage.timeOf(9), 950_000);
+        export(Combination.BEHIND, ModelOutage.timeOf(10), 950_000);
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void the_list_of_recovery_points_has_the_newest_backup_next_to_a_later_export() {
+        start(ONLY_A, "MISSING", "NEWER");
+        String export = export(1, ModelOutage.timeOf(10), 950_000);
+        List<String> names =
+                Harness.in(outage.account.cloud())
+                        .with(outage.variables)
+                        .list("--etcd", "main")
+                        .texts("recovery_points", "name");
+        assertEquals(List.of(export, ModelOutage.timeOf(5) + "-000001"), names);
+    }
+}
