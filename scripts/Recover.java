@@ -17,15 +17,9 @@
 
 package scripts;
 
-import aws.AwsFailure;
-import aws.Connection;
-
 import change.PlanOptions;
 
 import cluster.CommandWords;
-import cluster.Facts;
-import cluster.ProblemCode;
-import cluster.QuorumJudgement;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -34,7 +28,6 @@ import command.Context;
 import command.ReportingCommand;
 import command.TextForm;
 
-import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
 import picocli.CommandLine.Command;
@@ -42,10 +35,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Console;
-import report.Foreseen;
 import report.Outcome;
 import report.Report;
-import report.TerminalText;
 
 import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.CommandsFile;
@@ -53,29 +44,21 @@ import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.observe.EvidenceFolders;
-import scripts.recovery.observe.FollowedCluster;
 import scripts.recovery.observe.Observer;
 import scripts.recovery.plan.Request;
 import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.run.Subject;
 import scripts.recovery.run.Wiring;
-import scripts.recovery.state.Halt;
-import scripts.recovery.view.Advice;
-import scripts.recovery.view.LastLines;
-import scripts.recovery.view.RecoverReport;
-import scripts.recovery.view.RecoverView;
+import scripts.recovery.view.Dialogue;
 import scripts.volumes.RestoreValues;
 
 import steps.CommandStep;
-import steps.RecoverySteps;
 
 import store.BackupStores;
 
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -148,10 +131,7 @@ public final class Recover extends ReportingCommand {
     private boolean avoidsInstanceConnect;
 
     private final Optional<NodeCommands> givenNodes;
-    private Context ops;
-    private Optional<RecoveryRun> run = Optional.empty();
-    private Optional<Foreseen> stoppedBy = Optional.empty();
-    private boolean isPlanShown;
+    private Optional<Dialogue> shown = Optional.empty();
 
     public Recover() {
         givenNodes = Optional.empty();
@@ -171,20 +151,21 @@ public final class Recover extends ReportingCommand {
     }
 
     @Override
-    protected Outcome run(Context context) {
-        ops = context;
-        String cluster = resolveCluster();
+    protected Outcome run(Context ops) {
+        Subject subject = Subject.find(ops);
         try (CommandsFile file = new CommandsFile(ops.console().env(), ops.stop());
                 Databases databases =
                         new Databases(
                                 ops.session().connection(),
                                 ops.console(),
-                                nameOnThisMachine(cluster))) {
-            Wiring wiring = wire(cluster, givenNodes.orElse(file), databases);
-            run = Optional.of(new RecoveryRun(request(), plan.named(), wiring));
-            Outcome outcome = runOrExplain(run.get());
-            if (isPlanShown && !run.get().isApplying()) {
-                databases.keepNothing(); // The operator has said no.
+                                subject.nameOnThisMachine())) {
+            Wiring wiring = wire(ops, subject, givenNodes.orElse(file), databases);
+            RecoveryRun recovery = new RecoveryRun(request(), plan.named(), wiring);
+            Dialogue dialogue = new Dialogue(ops, recovery, stores, showsTable());
+            shown = Optional.of(dialogue);
+            Outcome outcome = dialogue.runOrExplain(plan);
+            if (dialogue.wasDeclined()) {
+                databases.keepNothing();
             }
             return outcome;
         }
@@ -197,24 +178,28 @@ public final class Recover extends ReportingCommand {
                 target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes, isAbort, false);
     }
 
-    private Wiring wire(String cluster, NodeCommands functions, Databases databases) {
+    private Wiring wire(Context ops, Subject subject, NodeCommands functions, Databases databases) {
         ClusterShell shell =
-                new ClusterShell(functions, awsVariables(), ops.report().region(), cluster);
+                new ClusterShell(
+                        functions,
+                        subject.awsVariables(),
+                        ops.report().region(),
+                        subject.cluster());
         if (avoidsInstanceConnect) {
             shell.turnOffInstanceConnect();
         }
         NodeQueries queries =
                 new NodeQueries(shell, ops.session().queries(), line -> ops.say("  " + line));
         return new Wiring(
-                subject(cluster),
-                nameOnThisMachine(cluster),
+                subject.name(),
+                subject.nameOnThisMachine(),
                 new Observer(ops.loader(), stores, queries, databases, stopNodes, ops.console()),
                 shell,
                 queries,
                 databases,
                 ops.session().queries(),
                 new Ec2Writer(ops.session().connection()),
-                this::runCommand,
+                (which, given, store, progress) -> runCommand(ops, which, given, store, progress),
                 ops.commands()::withStore,
                 initRate,
                 new EvidenceFolders(ops.console().env()),
@@ -223,121 +208,8 @@ public final class Recover extends ReportingCommand {
                 ops.stop());
     }
 
-    private String subject(String cluster) {
-        return String.join(" ", ops.report().account(), ops.report().region(), cluster);
-    }
-
-    /** All local simulators have the same account id, so their ports tell them apart. */
-    private String nameOnThisMachine(String cluster) {
-        Optional<URI> simulator =
-                Connection.endpointOf(awsVariables())
-                        .filter(url -> "127.0.0.1".equals(url.getHost()));
-        return subject(cluster) + simulator.map(URI::toString).orElse("");
-    }
-
-    private Outcome runOrExplain(RecoveryRun recovery) {
-        Advice advice =
-                new Advice(
-                        recovery,
-                        ops.report(),
-                        ops.commands(),
-                        new RecoverySteps(ops),
-                        ops.awsErrors(),
-                        stores.again(),
-                        ops.console());
-        try {
-            return advice.after(
-                    recovery.run(
-                            new RecoveryRun.Answer(
-                                    plan.isYes(),
-                                    plan.named(),
-                                    () -> isConfirmedOnTerminal(recovery))));
-        } catch (Halt halt) {
-            if (ops.stop().isAsked()) {
-                ops.report().next(ops.commands().same(List.of()));
-                return Outcome.INTERRUPTED;
-            }
-            Foreseen failure = advice.halted(halt);
-            return stopWith(failure, advice.isExplainedOnScreen(halt) || endsInTable(recovery));
-        } catch (AwsFailure failure) {
-            if (!recovery.isApplying()) {
-                throw failure;
-            }
-            return stopWith(advice.cutOff(failure), endsInTable(recovery));
-        } catch (IOException | UncheckedIOException e) {
-            String cause = "Cannot write to " + recovery.evidence() + ": " + e.getMessage();
-            throw advice.halted(
-                    new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
-        } finally {
-            new RecoverReport(recovery)
-                    .describe(ops.report(), new RecoverySteps(ops), stores.again());
-            boolean hasStopped = stoppedBy.isPresent() || ops.stop().isAsked();
-            if (recovery.isApplying() && hasStopped && !endsInTable(recovery)) {
-                new LastLines(recovery).asMessages().forEach(ops::say);
-            }
-        }
-    }
-
-    /** Whether the table says why the run has stopped, on the terminal that shows stderr too. */
-    private boolean endsInTable(RecoveryRun recovery) {
-        return recovery.isApplying()
-                && showsTable()
-                && ops.console().outIsTerminal()
-                && ops.console().errIsTerminal();
-    }
-
-    private Outcome stopWith(Foreseen failure, boolean isInTable) {
-        stoppedBy = Optional.of(failure);
-        if (!isInTable) {
-            throw failure;
-        }
-        ops.report().add(failure.problem());
-        return failure.outcome();
-    }
-
-    private boolean isConfirmedOnTerminal(RecoveryRun recovery) {
-        if (!ops.console().isInteractive()) {
-            return false;
-        }
-        Report preview = ops.scratchReport();
-        preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
-        new RecoverReport(recovery).describe(preview, new RecoverySteps(ops), stores.again());
-        preview.end(Outcome.PLANNED, ops.console().time());
-        PrintWriter out = new TerminalText(ops.console().err());
-        new RecoverView(recovery, ops.console(), Optional.empty()).printState(preview, out);
-        out.flush();
-        isPlanShown = true;
-        String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
-        return ops.console()
-                .ask("Type yes to " + verb + ops.report().cluster() + ": ", ops.stop())
-                .equals("yes");
-    }
-
-    /** This is the only search of the whole region. */
-    private String resolveCluster() {
-        Ec2Queries ec2 = ops.session().queries();
-        Facts region = ec2.facts();
-        String cluster = ops.names().clusters(region, !hasOnlyNodes(region)).get(0);
-        Facts all = ec2.withAllOf(List.of(cluster), region);
-        ops.names().mustHaveTrace(all, cluster);
-        ops.session().searchWith(new FollowedCluster(ec2, cluster, all));
-        return cluster;
-    }
-
-    /** Running nodes show that the account and the region are right, even without any volume. */
-    private boolean hasOnlyNodes(Facts seen) {
-        String cluster = ops.namedCluster();
-        return !QuorumJudgement.clusters(seen).contains(cluster)
-                && !ops.session().queries().withNodes(seen).runningNodes(cluster).isEmpty();
-    }
-
-    private Map<String, String> awsVariables() {
-        Map<String, String> variables = new HashMap<>(ops.console().env());
-        variables.putAll(ops.commands().aws().asVariables(ops.console().env()));
-        return variables;
-    }
-
-    private Report runCommand(
+    private static Report runCommand(
+            Context ops,
             CommandStep.Command which,
             List<String> given,
             Optional<String> store,
@@ -370,20 +242,12 @@ public final class Recover extends ReportingCommand {
 
     @Override
     protected void fill(ObjectNode json) {
-        run.ifPresent(recovery -> new RecoverReport(recovery).fill(json));
+        shown.ifPresent(dialogue -> dialogue.fill(json));
     }
 
     @Override
     protected void table(PrintWriter out) {
-        if (run.isEmpty()) {
-            super.table(out);
-            return;
-        }
-        RecoverView view = new RecoverView(run.get(), ops.console(), stoppedBy);
-        if (!isPlanShown || run.get().isApplying()) {
-            view.printState(ops.report(), out);
-        }
-        view.printNext(ops.report(), out);
+        shown.ifPresentOrElse(dialogue -> dialogue.printTable(out), () -> super.table(out));
     }
 
     static final class InstanceId extends TextForm {

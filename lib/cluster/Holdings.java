@@ -294,9 +294,7 @@ public final class Holdings {
                 continue;
             }
             Content log = facts.contents().get(voter.id());
-            if (!facts.isKnown(voter, Content.Kind.SOUND)
-                    || log.index() == 0
-                    || !log.isCurrent()) {
+            if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
                 return false;
             }
             logs.add(log);

@@ -1,0 +1,139 @@
+package scripts.recovery.view;
+
+import aws.AwsFailure;
+
+import change.PlanOptions;
+
+import cluster.ProblemCode;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.Context;
+
+import report.Foreseen;
+import report.Outcome;
+import report.Report;
+import report.TerminalText;
+
+import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.state.Halt;
+
+import steps.RecoverySteps;
+
+import store.BackupStores;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks the operator to confirm a recovery, and says how it has ended, each thing once. */
+public final class Dialogue {
+    private final Context ops;
+    private final RecoveryRun recovery;
+    private final BackupStores stores;
+    private final boolean showsTable;
+    private Optional<Foreseen> stoppedBy = Optional.empty();
+    private boolean isPlanShown;
+
+    public Dialogue(Context ops, RecoveryRun recovery, BackupStores stores, boolean showsTable) {
+        this.ops = ops;
+        this.recovery = recovery;
+        this.stores = stores;
+        this.showsTable = showsTable;
+    }
+
+    public Outcome runOrExplain(PlanOptions plan) {
+        Advice advice =
+                new Advice(
+                        recovery,
+                        ops.report(),
+                        ops.commands(),
+                        new RecoverySteps(ops),
+                        ops.awsErrors(),
+                        stores.again(),
+                        ops.console());
+        RecoveryRun.Answer answer =
+                new RecoveryRun.Answer(plan.isYes(), plan.named(), this::isConfirmedOnTerminal);
+        try {
+            return advice.after(recovery.run(answer));
+        } catch (Halt halt) {
+            if (ops.stop().isAsked()) {
+                ops.report().next(ops.commands().same(List.of()));
+                return Outcome.INTERRUPTED;
+            }
+            Foreseen failure = advice.halted(halt);
+            return stopWith(failure, advice.isExplainedOnScreen(halt) || endsInTable());
+        } catch (AwsFailure failure) {
+            if (!recovery.isApplying()) {
+                throw failure;
+            }
+            return stopWith(advice.cutOff(failure), endsInTable());
+        } catch (IOException | UncheckedIOException e) {
+            String cause = "Cannot write to " + recovery.evidence() + ": " + e.getMessage();
+            throw advice.halted(
+                    new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
+        } finally {
+            describe(ops.report());
+            boolean hasStopped = stoppedBy.isPresent() || ops.stop().isAsked();
+            if (recovery.isApplying() && hasStopped && !endsInTable()) {
+                new LastLines(recovery).asMessages().forEach(ops::say);
+            }
+        }
+    }
+
+    /** Whether the operator has seen the plan on a terminal, and has not typed yes. */
+    public boolean wasDeclined() {
+        return isPlanShown && !recovery.isApplying();
+    }
+
+    private void describe(Report report) {
+        new RecoverReport(recovery).describe(report, new RecoverySteps(ops), stores.again());
+    }
+
+    /** Whether the table says why the run has stopped, on the terminal that shows stderr too. */
+    private boolean endsInTable() {
+        boolean isOneTerminal = ops.console().outIsTerminal() && ops.console().errIsTerminal();
+        return recovery.isApplying() && showsTable && isOneTerminal;
+    }
+
+    private Outcome stopWith(Foreseen failure, boolean isInTable) {
+        stoppedBy = Optional.of(failure);
+        if (!isInTable) {
+            throw failure;
+        }
+        ops.report().add(failure.problem());
+        return failure.outcome();
+    }
+
+    private boolean isConfirmedOnTerminal() {
+        if (!ops.console().isInteractive()) {
+            return false;
+        }
+        Report preview = ops.scratchReport();
+        preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
+        describe(preview);
+        preview.end(Outcome.PLANNED, ops.console().time());
+        PrintWriter out = new TerminalText(ops.console().err());
+        new RecoverView(recovery, ops.console(), Optional.empty()).printState(preview, out);
+        out.flush();
+        isPlanShown = true;
+        String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
+        return ops.console()
+                .ask("Type yes to " + verb + ops.report().cluster() + ": ", ops.stop())
+                .equals("yes");
+    }
+
+    public void fill(ObjectNode json) {
+        new RecoverReport(recovery).fill(json);
+    }
+
+    public void printTable(PrintWriter out) {
+        RecoverView view = new RecoverView(recovery, ops.console(), stoppedBy);
+        if (!wasDeclined()) {
+            view.printState(ops.report(), out);
+        }
+        view.printNext(ops.report(), out);
+    }
+}
