@@ -71,8 +71,13 @@ import java.util.Optional;
         description = {
             "Recover etcd, from lost quorum to running API servers. Shows a plan first.",
             "It restores from a snapshot set, a surviving volume or an S3 backup.",
-            "Nothing is changed without --yes or a confirmation on a terminal.",
-            "On a healthy cluster, it checks whether a recovery from this machine would work."
+            "No data is changed without --yes or a confirmation on a terminal.",
+            "On a healthy cluster, it checks whether a recovery from this machine would work.",
+            "",
+            "EXPERIMENTAL: after a restore, a move or a replacement by hand, it can choose older "
+                    + "data. It deletes none: the present data stays on its volume, or is "
+                    + "snapshotted first. Before you type yes, check that the copy marked \"used\" "
+                    + "has the highest revision, and read each warning that names another copy."
         },
         exitCodeList = {
             "0:the plan was shown, the recovery was finished or aborted, or the cluster is "
