@@ -53,28 +53,29 @@ public record EtcdGuard(Observation now) {
     }
 
     /**
-     * The etcd clusters that need a leader before this step. EC2 shows a quorum as soon as its
-     * volumes are attached. A member with older data that starts before the election can win it.
+     * The etcd clusters that must elect a leader before this step starts another member. That member
+     * may have older data, and could otherwise win the election.
      */
-    List<String> awaitedBy(Step step) {
-        List<String> awaited = new ArrayList<>();
-        for (EtcdCluster etcd : now.etcds()) {
-            List<EtcdCluster.Member> running = etcd.running(now.facts());
-            long usable = running.stream().filter(EtcdCluster.Member::counted).count();
-            boolean seemsToServe = usable >= etcd.quorum();
-            boolean lacksMembers = running.size() < etcd.members().size();
-            String name = etcd.etcd();
-            boolean bringsVoters =
-                    !PlannedStep.of(step).zones().isEmpty()
-                            && now.voters(name).size() < etcd.quorum();
-            if (seemsToServe
-                    && !bringsVoters
-                    && lacksMembers
-                    && !now.serves(name)
-                    && step.starts(name)) {
-                awaited.add(name);
-            }
-        }
-        return awaited;
+    List<String> needingLeaderBefore(Step step) {
+        return now.etcds().stream()
+                .filter(this::isAboutToElect)
+                .filter(etcd -> step.starts(etcd.etcd()) && !launchesMissingVoters(step, etcd))
+                .map(EtcdCluster::etcd)
+                .toList();
+    }
+
+    /** EC2 shows a quorum as soon as its volumes are attached, although it has no leader yet. */
+    private boolean isAboutToElect(EtcdCluster etcd) {
+        List<EtcdCluster.Member> running = etcd.running(now.facts());
+        long usable = running.stream().filter(EtcdCluster.Member::counted).count();
+        boolean hasOnlySomeMembers =
+                usable >= etcd.quorum() && running.size() < etcd.members().size();
+        return hasOnlySomeMembers && !now.serves(etcd.etcd());
+    }
+
+    /** No leader can be elected before such a step. */
+    private boolean launchesMissingVoters(Step step, EtcdCluster etcd) {
+        boolean launchesNodes = !PlannedStep.of(step).zones().isEmpty();
+        return launchesNodes && now.voters(etcd.etcd()).size() < etcd.quorum();
     }
 }

@@ -224,7 +224,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
                 && !strategy.pendingReads(now.facts().snapshots().values(), now).isEmpty()) {
             steps.add(Action.AWAIT_SNAPSHOTS.of("wait for the survivors' snapshots"));
         }
-        for (String etcd : new EtcdGuard(now).awaitedBy(next)) {
+        for (String etcd : new EtcdGuard(now).needingLeaderBefore(next)) {
             steps.add(Action.AWAIT_LEADER.on(etcd, "wait for a leader of " + etcd));
         }
         return steps;

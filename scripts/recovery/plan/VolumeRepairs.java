@@ -99,23 +99,27 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
         return steps;
     }
 
-    /** After a remount, its member may have accepted writes again. */
-    private boolean isUnsaved(FailedVolume volume) {
+    /**
+     * Whether the volume may have writes that no snapshot has. A step can let its member write
+     * again, so this goes through the run's steps in their order.
+     */
+    private boolean needsSnapshot(FailedVolume volume) {
         boolean isSaved = volume.isUnchangedSinceSnapshot();
         for (PlannedStep step : history.steps()) {
-            boolean isOfVolume = step.volumes().contains(volume.id());
-            if (isOfVolume || step.action() == Action.STOP_NODES) {
-                boolean isStillSaved =
-                        isSaved
-                                && step.action() == Action.REMOUNT_FAILED
-                                && volume.isUnchangedByRemount();
-                isSaved =
-                        step.action() == Action.SAVE_FAILED
-                                || volume.repair().isUnderWay()
-                                || isStillSaved;
+            if (step.volumes().contains(volume.id()) || step.action() == Action.STOP_NODES) {
+                isSaved = isSavedAfter(step.action(), volume, isSaved);
             }
         }
         return !isSaved;
+    }
+
+    private static boolean isSavedAfter(Action step, FailedVolume volume, boolean wasSaved) {
+        // A remount or a retirement begins only after the snapshot.
+        if (step == Action.SAVE_FAILED || volume.repair().isUnderWay()) {
+            return true;
+        }
+        boolean hasChangedNothing = step == Action.REMOUNT_FAILED && volume.isUnchangedByRemount();
+        return wasSaved && hasChangedNothing;
     }
 
     /** EBS may have recovered since an earlier run has decided to retire a volume. */
@@ -157,7 +161,7 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     }
 
     private Optional<PlannedStep> saving() {
-        List<FailedVolume> targets = failed.stream().filter(this::isUnsaved).toList();
+        List<FailedVolume> targets = failed.stream().filter(this::needsSnapshot).toList();
         if (targets.isEmpty()) {
             return Optional.empty();
         }
