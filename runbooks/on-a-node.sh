@@ -1331,7 +1331,7 @@ start_copy() { # seconds, command that runs etcd...
         --heartbeat-interval 10 --election-timeout 100 --listen-peer-urls unix://127.0.0.1:2 \
         --listen-client-urls unix://127.0.0.1:1 --advertise-client-urls unix://127.0.0.1:1 </dev/null >log 2>&1 &
     copy_pid=$! limit=$(($(uptime_seconds) + seconds))
-    until sleep 0.3 && kill -0 $copy_pid 2>/dev/null && ask_copy --dial-timeout 1s --command-timeout 1s endpoint status; do
+    until sleep 0.3 && kill -0 $copy_pid 2>/dev/null && ask_copy --dial-timeout 1s --command-timeout 1s endpoint status -w json; do
         kill -0 $copy_pid 2>/dev/null || { wait $copy_pid; code=$? copy_pid=''; explain_failed_replay $code; return; }
         [ "$(uptime_seconds)" -lt $limit ] || fail "etcd has not replayed the copy within $seconds s" || return
     done
@@ -1454,8 +1454,8 @@ any_etcd_program() ( # name, version
     fail "no etcd-manager is running, so the node has no etcd"
 )
 
-# Starts $server on a copy of a member's files, without a network. It leaves 256 MiB of the volume and half of the available memory
-# unused. If the connection drops, it still ends and deletes the copy.
+# Starts $server on a copy of a member's files, without a network, and prints its revision. It leaves 256 MiB of the volume and half
+# of the available memory unused. If the connection drops, it still ends and deletes the copy.
 try_copy() ( # folder member, [locked]
     trial=$PWD/etcd-ops/trial
     rm -rf "$trial" && size=$(du -sk "$1" | cut -f 1) && free=$(free_space) || exit
@@ -1476,6 +1476,7 @@ try_copy() ( # folder member, [locked]
     start_copy 600 confined $memory "$server" 9>&-
     code=$?
     [ $code:$scanned != 0:65 ] || fail "the WAL has a hole, so etcd would drop its later entries" || exit 65
+    [ $code != 0 ] || sed -n 's/.*"revision":\([0-9]*\).*/revision=\1/p' answer || exit
     [ $code = 65 ] || exit $code
     # The files are to blame only if etcd starts without them.
     rm -r data && start_copy 60 confined $memory "$server" 2>/dev/null 9>&- || fail "etcd does not start here even without data" || exit

@@ -288,6 +288,8 @@ abstract class NodesContract {
         List<String> answer = run(onVolume("c", "check_files"), state.token(), state.version());
         assertTrue(
                 answer.stream().anyMatch(line -> line.matches("applied=\\d+")), answer.toString());
+        assertTrue(
+                answer.stream().anyMatch(line -> line.matches("revision=\\d+")), answer.toString());
         ends(Exit.COPY_UNUSABLE, Map.of(), onVolume("c", "check_files"), "gone", state.version());
         run("start_all", ALL);
         assertTrue(keysOf("c").contains("/checked"));

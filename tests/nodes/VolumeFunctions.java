@@ -116,7 +116,8 @@ record VolumeFunctions(
 
     private Exit checkFiles(EtcdData data) {
         if (data != null && data.damaged().isEmpty()) {
-            return call.succeed("applied=" + Math.max(0, data.keys().size() - 1));
+            call.output().accept("applied=" + Math.max(0, data.keys().size() - 1));
+            return call.succeed("revision=" + data.revision());
         }
         call.output()
                 .accept(

@@ -78,10 +78,20 @@ class CopyHistoriesTest extends ModelFixture {
     }
 
     @Test
-    void the_table_shows_the_revision_of_each_copy() {
+    void a_survivor_whose_files_cannot_be_tried_is_read_before_it_is_discarded() {
         start(ONLY_A, "NEWER", "MISSING");
         change("a", data -> restoredByHand("a", 20));
-        outage.nodes.member("main", "a").pod().hasServed = true;
+        outage.nodes.member("main", "a").pod().hasServed = false;
+        outage.nodes.on("check_files").answer();
+        assertKeepsLateKeysAndNames(snapshotOfB());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_table_shows_the_revision_of_each_copy(boolean answers) {
+        start(ONLY_A, "NEWER", "MISSING");
+        change("a", data -> restoredByHand("a", 20));
+        outage.nodes.member("main", "a").pod().hasServed = answers;
         String screen = screen();
         assertTrue(screen.contains("used member a revision 20 index 2"), screen);
         assertTrue(screen.contains("in night-1 revision 4+ index 4"), screen);

@@ -32,6 +32,7 @@ class FileCheckTest {
 
     @TempDir static Path folder;
     private LocalMember member;
+    private long revision;
 
     @BeforeAll
     void write() throws Exception {
@@ -43,6 +44,7 @@ class FileCheckTest {
             member = etcd.members.get(0);
             new Clients().write(member.client, 80);
             member.client.commit();
+            revision = member.client.status().revision();
         }
         assertEquals(
                 0,
@@ -87,6 +89,11 @@ class FileCheckTest {
     void a_failure_of_the_node_is_not_one_of_the_files(String failure, String said)
             throws Exception {
         assertCheck(failure + "; ", 1, said);
+    }
+
+    @Test
+    void the_check_of_intact_files_prints_their_revision() throws Exception {
+        assertCheck("", 0, "revision=" + revision + "\n");
     }
 
     private void assertCheck(String setup, int code, String said) throws Exception {

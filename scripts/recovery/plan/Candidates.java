@@ -206,8 +206,8 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
     }
 
     /**
-     * A member that has restarted without a quorum does not tell its revision. Its WAL alone must
-     * neither discard it, nor outrank a copy from after a restore, which restarts the Raft index.
+     * A member's WAL alone must neither discard it, nor outrank a copy from after a restore, which
+     * restarts the Raft index.
      */
     private static boolean needsDatabase(DataCopy member, DataCopy other) {
         if (!other.isRead() || !member.identity().matches(other.identity())) {
@@ -291,7 +291,7 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                 dataOf(disk),
                 disk.volume(),
                 disk.identity(etcd).withIdsOf(wal),
-                wal.map(log -> log.position(disk.revision(etcd))),
+                wal.map(log -> log.position(disk.leastRevision(etcd))),
                 "");
     }
 

@@ -8,8 +8,13 @@ import java.util.Optional;
  *
  * @param reason empty if they are intact
  * @param applied the Raft index up to which the database has the log; empty if it is unknown
+ * @param revision that etcd has reached on a copy of intact files
  */
-public record FileCheck(Result result, String reason, Optional<Long> applied) {
+public record FileCheck(Result result, String reason, Optional<Long> applied, Optional<Long> revision) {
+    public FileCheck(Result result, String reason, Optional<Long> applied) {
+        this(result, reason, applied, Optional.empty());
+    }
+
     public enum Result {
         /** etcd starts from a copy of them. */
         INTACT,

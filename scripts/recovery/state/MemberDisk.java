@@ -269,6 +269,15 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return status(etcd).stream().mapToLong(EtcdStatus::revision).findFirst();
     }
 
+    /** A member that has restarted without a quorum does not answer, but its files were tried. */
+    public OptionalLong leastRevision(String etcd) {
+        Optional<Long> tried =
+                node.flatMap(holder -> holder.member(etcd).fileCheck()).flatMap(FileCheck::revision);
+        return tried.isPresent() && status(etcd).isEmpty()
+                ? OptionalLong.of(tried.get())
+                : revision(etcd);
+    }
+
     /** Whether the operator has accepted the data under this token, or has had it restored. */
     public boolean hasChosen(String token) {
         return RecoveryRecord.timeOfToken(token).isPresent()
