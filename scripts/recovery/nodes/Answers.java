@@ -30,7 +30,8 @@ public final class Answers {
         Fields fields = Fields.of(answer.data());
         Optional<Long> applied = fields.optionalNumber("applied");
         if (answer.isSuccess()) {
-            return new FileCheck(FileCheck.Result.INTACT, "", applied, fields.optionalNumber("revision"));
+            return new FileCheck(
+                    FileCheck.Result.INTACT, "", applied, fields.optionalNumber("revision"));
         }
         if (answer.exit() == NodeCommands.Exit.COPY_UNUSABLE && !answer.data().isEmpty()) {
             String reason = answer.data().get(answer.data().size() - 1).replace(node + ": ", "");

@@ -9,7 +9,6 @@ import scripts.recovery.state.Observation;
 
 import steps.Step;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** Compares the planned steps with what etcd itself says. */
@@ -53,8 +52,8 @@ public record EtcdGuard(Observation now) {
     }
 
     /**
-     * The etcd clusters that must elect a leader before this step starts another member. That member
-     * may have older data, and could otherwise win the election.
+     * The etcd clusters that must elect a leader before this step starts another member. That
+     * member may have older data, and could otherwise win the election.
      */
     List<String> needingLeaderBefore(Step step) {
         return now.etcds().stream()

@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param applied the Raft index up to which the database has the log; empty if it is unknown
  * @param revision that etcd has reached on a copy of intact files
  */
-public record FileCheck(Result result, String reason, Optional<Long> applied, Optional<Long> revision) {
+public record FileCheck(
+        Result result, String reason, Optional<Long> applied, Optional<Long> revision) {
     public FileCheck(Result result, String reason, Optional<Long> applied) {
         this(result, reason, applied, Optional.empty());
     }

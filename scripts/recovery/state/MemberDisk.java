@@ -272,7 +272,8 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
     /** A member that has restarted without a quorum does not answer, but its files were tried. */
     public OptionalLong leastRevision(String etcd) {
         Optional<Long> tried =
-                node.flatMap(holder -> holder.member(etcd).fileCheck()).flatMap(FileCheck::revision);
+                node.flatMap(holder -> holder.member(etcd).fileCheck())
+                        .flatMap(FileCheck::revision);
         return tried.isPresent() && status(etcd).isEmpty()
                 ? OptionalLong.of(tried.get())
                 : revision(etcd);
