@@ -94,48 +94,54 @@ public final class RetentionPlanner {
     }
 
     /**
-     * @param maxAge how old the newest set may be, as for verify-snapshots. In a backup region,
-     *     only this shows that the cluster is alive
+     * @param maxAge how old the newest set may be, as for verify-snapshots
      */
     public Retention ofLiveCluster(Duration maxAge) {
-        List<Problem> refusals =
-                new ArrayList<>(onlyCopies ? tracesInBackupRegion() : quorumsInDoubt());
+        List<Problem> refusals = new ArrayList<>(quorumsInDoubt());
         applyPolicy();
         for (EtcdRetention etcd : current()) {
-            Optional<EtcdCluster> here = onlyCopies ? Optional.empty() : judged(etcd.etcd());
+            Optional<EtcdCluster> here = judged(etcd.etcd());
             List<String> members = here.map(EtcdCluster::membersExpected).orElse(List.of());
             Freshness freshness = etcd.freshness(cluster, members, maxAge, now);
             etcd.keepLatest(freshness);
             etcd.keepReplacedVolumes(
                     here.map(EtcdCluster::volumes).orElse(List.of()), seen.facts, now);
-            if (freshness.stale().isPresent() && (onlyCopies || !members.isEmpty())) {
+            if (freshness.stale().isPresent() && !members.isEmpty()) {
                 refusals.add(freshness.problem());
             }
         }
-        if (seen.facts.specified().isEmpty()) {
-            etcds.stream()
-                    .filter(etcd -> removed.contains(etcd.etcd()))
-                    .forEach(EtcdRetention::keepLast);
-        }
-        for (String set : policy.named()) {
-            if (!sets.containsKey(set)) {
-                String why = cluster + " has no snapshot set with this name";
-                String hint = "specify an existing snapshot set: --keep-set ID";
-                refusals.add(Problem.error(ProblemCode.NO_SNAPSHOT, set, why, hint));
-            }
-        }
+        keepLastOfRemoved();
+        refusals.addAll(unknownNames());
         Map<String, List<SetReason>> reasons = reasons();
         keepUnassigned(reasons);
-        if (onlyCopies && refusals.isEmpty()) {
+        noteMarked(reasons);
+        return retention(reasons, refusals);
+    }
+
+    /**
+     * The cluster runs elsewhere, so the volumes of this region say nothing about its members.
+     *
+     * @param maxAge how old the newest copy may be. Only this shows that the cluster is alive
+     */
+    public Retention ofCopies(Duration maxAge) {
+        List<Problem> refusals = new ArrayList<>(tracesInBackupRegion());
+        applyPolicy();
+        for (EtcdRetention etcd : current()) {
+            Freshness freshness = etcd.freshness(cluster, List.of(), maxAge, now);
+            etcd.keepLatest(freshness);
+            etcd.keepReplacedVolumes(List.of(), seen.facts, now);
+            if (freshness.stale().isPresent()) {
+                refusals.add(freshness.problem());
+            }
+        }
+        keepLastOfRemoved();
+        refusals.addAll(unknownNames());
+        Map<String, List<SetReason>> reasons = reasons();
+        keepUnassigned(reasons);
+        if (refusals.isEmpty()) {
             keepAllAfterRestore(reasons);
         }
-        reasons.forEach(
-                (set, ofSet) -> {
-                    if (!ofSet.isEmpty() && SnapshotSet.isMarked(sets.get(set))) {
-                        String detail = "already marked for deletion, so restore-volume skips it";
-                        ofSet.add(0, new SetReason("deletion blocked", detail));
-                    }
-                });
+        noteMarked(reasons);
         return retention(reasons, refusals);
     }
 
@@ -167,6 +173,38 @@ public final class RetentionPlanner {
         for (EtcdRetention etcd : etcds) {
             etcd.keepByPolicy(policy, removed.contains(etcd.etcd()) ? ofCurrent : Map.of());
         }
+    }
+
+    /** Without the cluster spec, it is not certain that an etcd cluster was removed. */
+    private void keepLastOfRemoved() {
+        if (seen.facts.specified().isEmpty()) {
+            etcds.stream()
+                    .filter(etcd -> removed.contains(etcd.etcd()))
+                    .forEach(EtcdRetention::keepLast);
+        }
+    }
+
+    private List<Problem> unknownNames() {
+        List<Problem> refusals = new ArrayList<>();
+        for (String set : policy.named()) {
+            if (!sets.containsKey(set)) {
+                String why = cluster + " has no snapshot set with this name";
+                String hint = "specify an existing snapshot set: --keep-set ID";
+                refusals.add(Problem.error(ProblemCode.NO_SNAPSHOT, set, why, hint));
+            }
+        }
+        return refusals;
+    }
+
+    /** A set that is kept cannot be restored if an earlier run has marked it. */
+    private void noteMarked(Map<String, List<SetReason>> reasons) {
+        reasons.forEach(
+                (set, ofSet) -> {
+                    if (!ofSet.isEmpty() && SnapshotSet.isMarked(sets.get(set))) {
+                        String detail = "already marked for deletion, so restore-volume skips it";
+                        ofSet.add(0, new SetReason("deletion blocked", detail));
+                    }
+                });
     }
 
     private Map<String, List<SetReason>> reasons() {

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import report.ChangeSection.Change;
 import report.ChangeSection.Change.Status;
+import report.Console;
 import report.Report;
 import report.ReportView;
 import report.Row;
@@ -21,6 +22,7 @@ import report.Table;
 import report.TimeText;
 import report.Tone;
 
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,8 +32,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Shows what happens to each snapshot set, as a table and as JSON. */
-public record RetentionView(Retention retention, Report report, boolean isVerbose) {
-    public void print(RowText text) {
+public record RetentionView(
+        Retention retention, Report report, boolean isVerbose, Console console) {
+    public void print(PrintWriter out) {
+        RowText text = new RowText(out, console.hasColour(), console.width());
         ReportView common = new ReportView(report, isVerbose);
         text.headline(report);
         if (report.status().all().stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {

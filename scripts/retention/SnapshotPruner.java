@@ -1,28 +1,17 @@
 package scripts.retention;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-import cluster.Facts;
-import cluster.Instance;
 import cluster.Plan;
 import cluster.Snapshot;
 import cluster.PlannedChange;
 import cluster.SnapshotRecord;
-import cluster.Volume;
 import aws.AwsFailure;
-import aws.Connection;
 import aws.Retries;
 import change.ChangeMaker;
-import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 import change.Lookout;
 
@@ -119,96 +108,5 @@ public final class SnapshotPruner implements ChangeMaker {
                 }
             }
         });
-    }
-
-    /**
-     * Tells whether all is as it was that the deletion of a set rests on: the cluster's volumes, their
-     * nodes, the sets that are needed, and the set itself. It asks for these by id, so its cost
-     * grows only with the region's locks.
-     */
-    public static final class PruneWatch {
-        private final Ec2Queries queries;
-        private final Map<String, Volume> volumes = new HashMap<>();
-        private final Map<String, Instance> nodes = new HashMap<>();
-
-        public PruneWatch(Ec2Queries queries) {
-            this.queries = queries;
-        }
-
-        /**
-         * @param used the volumes that hold the members of the cluster
-         */
-        public void rely(Facts facts, Collection<Volume> used) {
-            volumes.clear();
-            nodes.clear();
-            for (Volume volume : used) {
-                volumes.put(volume.id(), volume);
-                facts.holderOf(volume).ifPresent(node -> nodes.put(node.id(), node));
-            }
-        }
-
-        /**
-         * What is not as it was; empty when nothing has changed.
-         *
-         * @param set the snapshots that are to be deleted
-         * @param needed those without which the set would be kept
-         */
-        public Optional<String> change(List<Snapshot> set, List<Snapshot> needed) {
-            List<String> ids = set.stream().map(Snapshot::id).toList();
-            List<Snapshot> all = Stream.concat(set.stream(), needed.stream()).toList();
-            Supplier<Optional<String>> snapshots = Connection.beside(() -> changeOf(all));
-            Supplier<Optional<String>> members = Connection.beside(this::changeOfVolumes);
-            Supplier<Optional<String>> holders = Connection.beside(this::changeOfNodes);
-            Supplier<Optional<String>> made = Connection.beside(() -> madeFrom(ids));
-            Supplier<Optional<String>> locked =
-                    Connection.beside(() -> queries.lockedOf(ids).stream().findFirst());
-            for (Supplier<Optional<String>> look : List.of(snapshots, members, holders, made, locked)) {
-                Optional<String> change = look.get();
-                if (change.isPresent()) {
-                    return change;
-                }
-            }
-            return Optional.empty();
-        }
-
-        /** A volume that was made from the set: a restore has begun, or somebody looks into it. */
-        private Optional<String> madeFrom(List<String> ids) {
-            return queries.volumesFrom(ids).stream().findFirst().map(Volume::id);
-        }
-
-        private Optional<String> changeOf(List<Snapshot> before) {
-            Set<Snapshot> now =
-                    new HashSet<>(queries.snapshots(before.stream().map(Snapshot::id).toList()));
-            return before.stream()
-                    .filter(snapshot -> !now.contains(snapshot))
-                    .findFirst()
-                    .map(Snapshot::id);
-        }
-
-        private Optional<String> changeOfVolumes() {
-            Map<String, Volume> left = new HashMap<>(volumes);
-            for (Volume now : queries.volumes(volumes.keySet())) {
-                left.computeIfPresent(now.id(), (id, before) -> isSame(before, now) ? null : before);
-            }
-            return left.keySet().stream().findFirst();
-        }
-
-        private static boolean isSame(Volume before, Volume now) {
-            boolean isWhereItWas = before.attachedTo().equals(now.attachedTo());
-            return isWhereItWas
-                    && before.state().equals(now.state())
-                    && before.tags().equals(now.tags());
-        }
-
-        private Optional<String> changeOfNodes() {
-            Map<String, Instance> now = queries.instances(nodes.keySet());
-            for (Instance before : nodes.values()) {
-                if (!now.containsKey(before.id())
-                        || !now.get(before.id()).state().equals(before.state())) {
-                    return Optional.of(before.id());
-                }
-            }
-            return Optional.empty();
-        }
     }
 }

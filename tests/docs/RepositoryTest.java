@@ -77,7 +77,7 @@ public class RepositoryTest {
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
             "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "aws.", "ec2.",
-                    "command.", "change.", "picocli.", "com.fasterxml.jackson."),
+                    "store.", "command.", "change.", "picocli.", "com.fasterxml.jackson."),
             "scripts/listing", List.of("java.", "inventory.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
             "scripts/snapshots", List.of("java.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "store.", "command."),
             "scripts/quorum", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "store.", "image.",
