@@ -108,6 +108,8 @@ public class RepositoryTest {
             "scripts/backups", List.of("java.", "cluster.", "sets.", "inventory.", "report.", "aws.", "store.", "command.", "image.", "etcd.",
                     "data.", "restoretest.", "com.fasterxml.jackson."),
             "scripts/metrics", List.of("java.", "inventory.", "cluster.", "sets.", "image.", "scripts.backups."),
+            "scripts/freshness", List.of("java.", "cluster.", "sets.", "inventory.", "report.", "aws.", "store.", "command.", "image.",
+                    "com.fasterxml.jackson.", "scripts.backups.", "scripts.metrics."),
             "scripts/export", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",
                     "change.", "etcd.", "data.", "restoretest.", "com.fasterxml.jackson.", "software.amazon.awssdk."),
             REHEARSAL + "disk", List.of("java."),

@@ -1,0 +1,123 @@
+package scripts.freshness;
+
+import cluster.Clusters;
+import cluster.EtcdCluster;
+import cluster.QuorumJudgement;
+import cluster.Snapshot;
+import cluster.Verdict;
+
+import command.Context;
+
+import inventory.Copies;
+import inventory.RemovedEtcds;
+
+import sets.SnapshotSet;
+
+import store.StoreContents;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One kops cluster: the etcd clusters that need a recent snapshot set, and their current members.
+ */
+final class CheckedCluster {
+    private final Context.Scope scope;
+    private final String name;
+    private final Clusters index;
+    private final List<SnapshotSet> sets;
+    private final boolean isLost;
+    private final boolean hasStateStore;
+    private final boolean isAfterDrill;
+    private final List<EtcdCluster> etcds;
+    private final Set<String> removed;
+
+    CheckedCluster(Context.Scope scope, Survey survey, String name, Optional<StoreContents> store) {
+        this.scope = scope;
+        this.name = name;
+        index = store.map(contents -> contents.addTo(survey.index())).orElse(survey.index());
+        sets = survey.sets().getOrDefault(name, List.of());
+        isLost = survey.lost().contains(name);
+        hasStateStore = store.isPresent();
+        isAfterDrill = hasVolumes() && Copies.isAfterDrill(index.facts(), name, snapshots());
+        // The volumes that a drill has left in a backup region say nothing about the cluster.
+        etcds = isAfterDrill ? List.of() : judgeVolumes();
+        removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
+    }
+
+    /** An etcd cluster without any volume may have been given up intentionally, except for main. */
+    private List<EtcdCluster> judgeVolumes() {
+        return QuorumJudgement.judge(index, name, scope.generation(), scope.etcds()).stream()
+                .filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main"))
+                .toList();
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** The region's resources, with what the state store says about this cluster. */
+    Clusters index() {
+        return index;
+    }
+
+    /** The etcd clusters as their volumes show them. */
+    List<EtcdCluster> etcds() {
+        return etcds;
+    }
+
+    /** The etcd clusters that were removed intentionally. */
+    Set<String> removed() {
+        return removed;
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+
+    boolean hasStateStore() {
+        return hasStateStore;
+    }
+
+    boolean hasVolumes() {
+        return index.names().contains(name);
+    }
+
+    boolean isUnhealthy() {
+        return etcds.stream()
+                .anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY);
+    }
+
+    /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
+    boolean needsSetsWithoutVolumes() {
+        boolean isNamed = scope.cluster().isPresent();
+        return isNamed || isLost || isAfterDrill;
+    }
+
+    /** By etcd cluster, main first. The list is empty if only snapshot sets remain of it. */
+    Map<String, List<String>> members() {
+        Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
+        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+        for (SnapshotSet set : sets) {
+            if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
+                members.putIfAbsent(set.etcd(), List.of());
+            }
+        }
+        members.keySet().removeAll(removed);
+        return members;
+    }
+
+    List<SnapshotSet> setsOf(String etcd) {
+        return sets.stream().filter(set -> set.etcd().equals(etcd)).toList();
+    }
+
+    List<Snapshot> snapshots() {
+        return sets.stream()
+                .flatMap(set -> set.parts().stream())
+                .map(SnapshotSet.Part::snapshot)
+                .toList();
+    }
+}

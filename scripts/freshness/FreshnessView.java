@@ -1,0 +1,63 @@
+package scripts.freshness;
+
+import cluster.CommandWords;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.Context;
+
+import inventory.Freshness;
+
+import report.Row;
+import report.RowText;
+import report.Rows;
+
+import scripts.backups.BackupView;
+
+import sets.SnapshotSet;
+
+import java.io.PrintWriter;
+import java.util.List;
+
+/** Shows the results as JSON and as tables. After a failure, it shows those that were reached. */
+public record FreshnessView(Context ops, FreshnessCheck sets, StateStoreCheck stores) {
+    public void fill(ObjectNode json) {
+        ArrayNode list = json.putArray("freshness");
+        sets.results().forEach(result -> fill(list.addObject(), result));
+        if (stores.hasReadAny()) {
+            backups().fill(json.putArray("s3_backups"));
+        }
+    }
+
+    private static void fill(ObjectNode node, Freshness result) {
+        node.put("cluster", result.cluster());
+        node.put("etcd", result.etcd());
+        node.put("fresh", result.stale().isEmpty());
+        node.put("set", result.counts().map(SnapshotSet::set).orElse(null));
+        if (result.proof().isRead()) {
+            node.put("startable_members", result.proof().newestFirst().size());
+        }
+        if (result.counts().isPresent()) {
+            node.put("age_s", result.age().toSeconds());
+        } else {
+            node.putNull("age_s");
+        }
+    }
+
+    public void printBackups(PrintWriter out) {
+        BackupView backups = backups();
+        RowText text = new RowText(out, ops.console().hasColour(), ops.console().width());
+        for (String name : backups.clusters()) {
+            if (ops.report().clusters().size() > 1) {
+                text.print(
+                        new Rows("", List.of(Row.prose("Cluster " + CommandWords.quoted(name)))));
+            }
+            text.print(backups.table(name));
+        }
+    }
+
+    private BackupView backups() {
+        return new BackupView(stores.newestBackups(), ops.report().startedAt());
+    }
+}

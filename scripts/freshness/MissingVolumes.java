@@ -1,0 +1,139 @@
+package scripts.freshness;
+
+import cluster.CommandWords;
+import cluster.EtcdCluster;
+import cluster.OwnTags;
+import cluster.Problem;
+import cluster.Problem.Severity;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
+import cluster.Reason;
+import cluster.Snapshot;
+
+import command.Context;
+
+import inventory.Copies;
+import inventory.Freshness;
+
+import sets.SnapshotSet;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reports what to do if a cluster, an etcd cluster or a member has no volumes, so that snapshot-all
+ * cannot help.
+ */
+record MissingVolumes(Context ops, CheckedCluster cluster) {
+    void noteRemoved(String etcd) {
+        String what =
+                etcd
+                        + " of "
+                        + cluster.name()
+                        + " counts as removed, because the spec, a tag or the latest copies say so. Its snapshot sets were skipped";
+        ops.report().add(Problem.note(ProblemCode.CLUSTER_GONE, cluster.name(), what, ""));
+    }
+
+    void noteSkipped(String etcd) {
+        ProblemCode code = ProblemCode.CLUSTER_GONE;
+        String what = etcd + " of " + cluster.name() + ": " + code.sentence();
+        ops.report().add(Problem.note(code, cluster.name(), what, code.remedy()));
+    }
+
+    /**
+     * @param stale the etcd clusters of which only old snapshot sets remain
+     */
+    void adviseOn(List<Freshness> stale) {
+        boolean hasMembers =
+                cluster.members().values().stream().anyMatch(names -> !names.isEmpty());
+        boolean hasUnselectedVolumes = !ops.scope().etcds().isEmpty() && cluster.hasVolumes();
+        Optional<Snapshot> copy = Copies.newestIfCopy(cluster.snapshots());
+        if (!hasMembers && copy.isPresent()) {
+            adviseNewCopy(copy.get());
+        } else if (hasMembers || hasUnselectedVolumes) {
+            stale.forEach(this::adviseOnEtcd);
+        } else {
+            String prune =
+                    ops.commands()
+                            .of(
+                                    "prune-snapshots",
+                                    "--cluster",
+                                    cluster.name(),
+                                    "--deleted-cluster");
+            adviseIfRemoved("the cluster", prune);
+        }
+    }
+
+    /**
+     * Stale copies may be the last backup of a cluster that runs elsewhere, so they need a newer
+     * copy and no pruning.
+     */
+    private void adviseNewCopy(Snapshot copy) {
+        String here = ops.session().connection().region();
+        String[] words = {"copy-snapshots", "--cluster", cluster.name(), "--to-region", here};
+        for (Snapshot withAllTags : ops.session().queries().snapshots(List.of(copy.id()))) {
+            Copies.sourceRegion(withAllTags)
+                    .map(source -> ops.commands().inRegion(source, Optional.empty(), words))
+                    .ifPresent(ops.report()::next);
+        }
+    }
+
+    private void adviseOnEtcd(Freshness gone) {
+        String name = cluster.name();
+        boolean isRequired = QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd());
+        boolean isKnownToBeRemoved = cluster.index().isRemoved(name, gone.etcd());
+        if (isRequired || cluster.hasStateStore() || isKnownToBeRemoved) {
+            String what = "no volumes remain for " + gone.etcd() + " of " + name;
+            String hint = "run verify-quorum-volumes";
+            ops.report().add(Problem.warning(ProblemCode.CLUSTER_GONE, name, what, hint));
+            ops.report().next(ops.commands().verify(name));
+        } else {
+            adviseIfRemoved(gone.etcd(), tagAsRemoved(gone.all().get(0)));
+        }
+    }
+
+    private String tagAsRemoved(SnapshotSet last) {
+        String ids = CommandWords.quoted(last.snapshots().stream().map(Snapshot::id).toList());
+        return "aws ec2 create-tags --resources %s --tags Key=%s,Value=%s%s"
+                .formatted(ids, OwnTags.STATE, OwnTags.REMOVED, ops.commands().awsOptions());
+    }
+
+    /** Otherwise the check fails for ever, because no new snapshot set can be taken. */
+    private void adviseIfRemoved(String subject, String command) {
+        String name = cluster.name();
+        String what = "snapshot sets of " + name + " exist, but no volumes remain for " + subject;
+        String hint = "if you removed " + subject + " intentionally: " + command;
+        ops.report().add(Problem.warning(ProblemCode.CLUSTER_GONE, name, what, hint));
+        ops.report().next(command);
+    }
+
+    /**
+     * New snapshot sets are incomplete while a member has no volume. kops update creates one, which
+     * does harm without a quorum.
+     */
+    void warnOfMembers(EtcdCluster etcd) {
+        List<String> missing =
+                etcd.members().stream()
+                        .filter(member -> member.claims().isEmpty())
+                        .map(member -> CommandWords.quoted(member.name()))
+                        .toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        String who = String.join(" and ", missing);
+        String what =
+                "%s of %s: new snapshot sets are incomplete, because there is no volume for %s"
+                        .formatted(etcd.etcd(), etcd.cluster(), who);
+        boolean hasQuorum = etcd.running(cluster.index().facts()).size() >= etcd.quorum();
+        String verify = ops.commands().of("verify-quorum-volumes", "--cluster", etcd.cluster());
+        String hint =
+                hasQuorum
+                        ? "if you removed "
+                                + who
+                                + " intentionally, update the cluster spec; kops update cluster then rewrites the member list"
+                        : "do not run kops update or kops reconcile until quorum is restored. Start with: "
+                                + verify;
+        String code = Reason.Code.NO_VOLUME.word();
+        ops.report().add(new Problem(code, Severity.WARNING, etcd.etcd(), what, hint));
+    }
+}

@@ -1,0 +1,13 @@
+//SOURCES CheckedCluster.java
+//SOURCES FreshnessCheck.java
+//SOURCES FreshnessReport.java
+//SOURCES FreshnessView.java
+//SOURCES MissingVolumes.java
+//SOURCES StateStoreCheck.java
+//SOURCES Survey.java
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
+
+/**
+ * The steps of verify-snapshots: which snapshot sets each cluster needs, and whether it has them.
+ */
+package scripts.freshness;
