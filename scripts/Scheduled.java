@@ -278,7 +278,7 @@ public final class Scheduled implements Callable<Integer> {
         if (toRegion.equals(region != null ? region : AwsSettings.region(false, console.env()).orElse(""))) {
             throw new ParameterException(spec.commandLine(), "--to-region must differ from the cluster's region");
         }
-        Optional<String> wrong = CopySnapshots.wrongKey(kmsKey, toRegion);
+        Optional<String> wrong = Optional.ofNullable(kmsKey).flatMap(key -> scripts.copies.Destination.wrongKey(key, toRegion));
         if (wrong.isPresent()) {
             throw new ParameterException(spec.commandLine(), wrong.get());
         }

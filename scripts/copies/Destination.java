@@ -1,5 +1,7 @@
 package scripts.copies;
 
+import aws.Connection;
+
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
@@ -14,15 +16,34 @@ import java.util.Optional;
  */
 public final class Destination {
     private final Ec2Queries queries;
+    private final String region;
     private final String cluster;
     private Optional<List<Snapshot>> found = Optional.empty();
 
-    public Destination(Ec2Queries queries, String cluster) {
-        this.queries = queries;
+    public Destination(Connection there, String cluster) {
+        this.queries = new Ec2Queries(there);
+        this.region = there.region();
         this.cluster = cluster;
     }
 
-    public List<String> zones() {
+    /**
+     * Says why a KMS key cannot encrypt copies in this region. Only an ARN shows the key's region.
+     */
+    public static Optional<String> wrongKey(String key, String region) {
+        if (!key.matches("arn:[^:]+:kms:[^:]+:.*")) {
+            return Optional.empty();
+        }
+        String ofKey = key.split(":")[3];
+        return ofKey.equals(region)
+                ? Optional.empty()
+                : Optional.of("--kms-key is in " + ofKey + ", but must be in " + region);
+    }
+
+    String region() {
+        return region;
+    }
+
+    List<String> zones() {
         return queries.zones();
     }
 

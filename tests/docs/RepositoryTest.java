@@ -75,7 +75,7 @@ public class RepositoryTest {
                     "store.", "com.fasterxml.jackson."),
             "lib/steps", List.of("java.", "cluster.", "sets.", "restore.", "report.", "command."),
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
-            "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2."),
+            "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "command."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "aws.", "ec2.",
                     "store.", "command.", "change.", "picocli.", "com.fasterxml.jackson."),
             "scripts/listing", List.of("java.", "inventory.", "cluster.", "sets.", "report.", "store.", "com.fasterxml.jackson."),
