@@ -7,6 +7,7 @@
 //SOURCES LogMetrics.java
 //SOURCES Recurrence.java
 //SOURCES Schedule.java
+//SOURCES ScheduleOptions.java
 //SOURCES Scheduled.java
 //SOURCES SecondRegion.java
 //SOURCES Stack.java
@@ -14,7 +15,9 @@
 //SOURCES TemplateText.java
 //SOURCES UnitFolder.java
 //SOURCES UnitText.java
+//SOURCES UnitWriter.java
 //SOURCES Units.java
+//SOURCES WriteErrors.java
 //SOURCES Zip.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 
