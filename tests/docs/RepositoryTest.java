@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import cluster.PlannedChange;
@@ -42,6 +45,7 @@ import scripts.InspectSnapshot;
 import scripts.PruneSnapshots;
 import scripts.Recover;
 import scripts.RestoreVolume;
+import scripts.Scheduled;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
@@ -51,6 +55,7 @@ import support.Checkout;
 public class RepositoryTest {
     private static final Path ROOT = Checkout.root();
     private static final String REHEARSAL = "tests/rehearsal/";
+    private static final Pattern PROCEDURE = Pattern.compile("    (protected Outcome run\\(Context ops\\)|public Integer call\\(\\))");
     /** What a package may import beside itself. The order has no way back, so no two packages can need each other. */
     private static final Map<String, List<String>> MAY_KNOW = packages(
             "lib/cluster", List.of("java."),
@@ -271,12 +276,25 @@ public class RepositoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SnapshotAll, 220", "VerifyQuorumVolumes, 220", "FixTags, 220", "RestoreVolume, 280"})
-    void a_main_script_is_short_and_its_procedure_fits_on_a_screen(String script, int limit) {
+    @CsvSource({
+        "SnapshotAll, 220", "VerifyQuorumVolumes, 220", "FixTags, 220", "RestoreVolume, 280",
+        "PruneSnapshots, 300", "VerifySnapshots, 300", "CopySnapshots, 300", "Scheduled, 300"})
+    void a_script_is_short_and_its_procedure_fits_on_a_screen(String script, int limit) {
         List<String> lines = read(ROOT.resolve("scripts/" + script + ".java")).lines().toList();
         assertTrue(lines.size() <= limit, lines.size() + " lines");
-        List<String> procedure = lines.subList(lines.indexOf("    protected Outcome run(Context ops) {"), lines.size());
+        List<String> procedure = lines.stream().dropWhile(line -> !PROCEDURE.matcher(line).lookingAt()).toList();
+        assertFalse(procedure.isEmpty(), "no procedure");
         assertTrue(procedure.indexOf("    }") < 30, procedure.indexOf("    }") + " lines in the procedure");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {SnapshotAll.class, VerifyQuorumVolumes.class, FixTags.class, RestoreVolume.class,
+        PruneSnapshots.class, VerifySnapshots.class, CopySnapshots.class, Scheduled.class})
+    void a_script_has_no_mutable_field_but_its_options_and_its_view(Class<?> script) {
+        assertEquals(List.of(), Stream.of(script.getDeclaredFields())
+                .filter(field -> !Modifier.isFinal(field.getModifiers()))
+                .filter(field -> field.getAnnotations().length == 0) // picocli sets the annotated ones
+                .map(Field::getName).filter(name -> !name.equals("view")).toList());
     }
 
     @ParameterizedTest
