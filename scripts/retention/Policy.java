@@ -21,9 +21,11 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Which snapshot sets are kept by their age, as in restic's {@code forget}. Only hours, days, weeks
- * and months that have a set count, and each keeps its newest. So no old set is deleted while no
- * new one is taken.
+ * Which snapshot sets are kept by their age. Only hours, days, weeks and months that have a set
+ * count, and each keeps its newest. So no old set is deleted while no new one is taken.
+ *
+ * <p>The options are named after those of {@code restic forget}. If a rule has periods to spare,
+ * restic 0.17.3 also keeps the oldest snapshot (restic-forget(1)). This policy does not.
  */
 public record Policy(
         int last,
