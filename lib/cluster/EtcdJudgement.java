@@ -61,8 +61,10 @@ final class EtcdJudgement {
         // Recreated volumes may be blank, unless an S3 backup shows that etcd has served from them.
         Optional<Instant> served = Optional.ofNullable(facts.served().get(etcd));
         boolean haveServed =
-                served.isPresent() && origins.haveServed(served.get(), known.names().size());
-        Map<String, List<Reason>> originReasons = origins.reasons(quorum, haveServed);
+                served.isPresent() && origins.wereAllAttachedBy(served.get(), known.names().size());
+        BlankSuspects blanks = new BlankSuspects(origins);
+        Map<String, List<Reason>> originReasons =
+                OriginReasons.of(origins, blanks, quorum, haveServed);
 
         Map<String, List<Claim>> claims = new LinkedHashMap<>();
         claiming.forEach((member, volumes) -> claims.put(member, claims(volumes, originReasons)));
@@ -70,7 +72,8 @@ final class EtcdJudgement {
         nearMisses.sort(Comparator.comparing(claim -> claim.volume().id()));
 
         Map<String, Volume> running = running(claims, nearMisses);
-        Set<String> suspects = origins.unfilled(running.keySet(), quorum);
+        Set<String> suspects =
+                new Resync(origins, blanks, quorum).membersStillEmpty(running.keySet());
         Set<String> empty = haveServed ? Set.of() : suspects;
         List<Member> members = members(claims, running, empty);
         Set<String> atRisk = without(running, empty);
@@ -91,7 +94,7 @@ final class EtcdJudgement {
         }
         Anew anew = Anew.NO;
         if (without(running, suspects).size() < quorum) {
-            anew = recreatedState(haveServed, verdict, running, origins.suspectByAge());
+            anew = recreatedState(haveServed, verdict, running, blanks.suspectedOnlyByAge());
         }
         return new EtcdCluster(
                 ledger.cluster(),
@@ -167,7 +170,7 @@ final class EtcdJudgement {
                 volumes.put(member, own.get(0));
             }
         }
-        return new Origins(ledger, etcd, volumes);
+        return Origins.of(ledger, etcd, volumes);
     }
 
     private List<Volume> heldNearMisses(String member) {
