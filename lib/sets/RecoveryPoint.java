@@ -103,12 +103,4 @@ public record RecoveryPoint(
                 revisionGoesBack,
                 Optional.of(words));
     }
-
-    public boolean losesMoreThan(RecoveryPoint other) {
-        boolean isOlder =
-                source.isPresent()
-                        && other.source.isPresent()
-                        && source.get().at().isBefore(other.source.get().at());
-        return loss.compareTo(other.loss) > 0 || isOlder;
-    }
 }

@@ -108,7 +108,7 @@ class LastLinesTest extends ModelFixture {
     }
 
     @Test
-    void a_run_that_stops_says_that_the_next_plan_loses_more() {
+    void a_run_that_stops_says_what_the_next_plan_restores() {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
         String[] command = confirming();
         outage.nodes
@@ -117,7 +117,11 @@ class LastLinesTest extends ModelFixture {
                 .before(call -> change("a", data -> data.damaged(Combination.Damage.BOTH.parts())));
         List<String> all = onTerminal(command);
         assertEquals(
-                1, count("The next plan loses more data", last(12, all)), String.join("\n", all));
+                1,
+                count("The next plan takes main from S3 backup", last(12, all)),
+                String.join("\n", all));
+        String screen = String.join(" ", all).replaceAll("\\s+", " ");
+        assertTrue(screen.contains("instead of the data of a."), screen);
         assertEquals(0, count("?", all));
     }
 

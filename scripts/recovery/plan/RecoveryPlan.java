@@ -233,21 +233,6 @@ public record RecoveryPlan(
         return Optional.of(downtime()).filter(downtime -> now.isApiUp() || downtime.stopsApi());
     }
 
-    /** Whether it gives up writes that an earlier plan kept. */
-    public boolean losesMoreThan(RecoveryPlan earlier) {
-        for (RecoveryPoint point : recoveryPoints()) {
-            Optional<RecoveryPoint> before =
-                    earlier.fallback.orElse(earlier).recoveryPoints().stream()
-                            .filter(each -> each.etcd().equals(point.etcd()))
-                            .findFirst();
-            if (before.map(point::losesMoreThan)
-                    .orElse(point.loss() != RecoveryPoint.DataLoss.NONE)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Whether its rebuilds can begin only in a later plan. */
     public boolean isPreview() {
         return expected != now;

@@ -122,10 +122,7 @@ public record LastLines(RecoveryRun run) {
     }
 
     private Optional<String> nextPlan() {
-        return run.plan().hasWork() && run.plan().losesMoreThan(run.firstPlan())
-                ? Optional.of(
-                        "The next plan loses more data than this one. Read its data loss before you confirm it.")
-                : Optional.empty();
+        return new NextPlan(run.firstPlan(), run.plan()).difference();
     }
 
     String api() {

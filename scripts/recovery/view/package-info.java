@@ -5,6 +5,7 @@
 //SOURCES DoubtView.java
 //SOURCES FallbackView.java
 //SOURCES LastLines.java
+//SOURCES NextPlan.java
 //SOURCES RecoverReport.java
 //SOURCES RecoverView.java
 //SOURCES Unfinished.java
