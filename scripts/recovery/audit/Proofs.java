@@ -323,9 +323,9 @@ final class Proofs {
      */
     private boolean isGivenUp(Item item) {
         if (item.isDeleted()) {
-            boolean isSnapshot = item.is(Item.Type.DELETED_SNAPSHOT);
+            boolean isDated = item.time().isBefore(Instant.MAX);
             return kept.is(Kept.Basis.NOTHING)
-                    || isSnapshot && (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item));
+                    || isDated && (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item));
         }
         if (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item)) {
             return true;
