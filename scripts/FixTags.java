@@ -30,6 +30,7 @@ import command.ClusterOptions;
 import command.ClusterState;
 import command.CommandLines.FailedVolumes;
 import command.Context;
+import command.RecycleBinCheck;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -159,6 +160,7 @@ public final class FixTags extends ReportingCommand {
         String stateStore = stores.named(ops.console().env());
         ClusterState state = ops.loader().load(seen, name, stateStore, inspection::withContents);
         state.store().problems().forEach(ops.report()::add);
+        RecycleBinCheck.of(ops.loader(), state).ifDataIsMissing();
         return state.facts();
     }
 

@@ -17,7 +17,7 @@ public record MemberSpec(
         Optional<Boolean> encryptedVolume,
         String kmsKey) {
     /** The default of kops (v1.36.2, pkg/model/master_volumes.go). */
-    private static final int DEFAULT_SIZE_GIB = 20;
+    public static final int DEFAULT_SIZE_GIB = 20;
 
     public MemberSpec(String name, String group, VolumeSettings volume) {
         this(name, group, volume, Optional.empty(), "");

@@ -5,7 +5,6 @@ import aws.Connection;
 import aws.KeyStates;
 
 import cluster.Clusters;
-import cluster.Deleted;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
@@ -25,8 +24,6 @@ import ec2.ClusterSearch;
 import report.Foreseen;
 import report.Outcome;
 import report.Report;
-
-import sets.DeletedData;
 
 import store.StateStoreReader;
 import store.StoreContents;
@@ -240,50 +237,6 @@ public record ClusterStateLoader(
         return unusable;
     }
 
-    /** If a member has no volume, reports what the Recycle Bin can still recover. */
-    public DeletedData.Bin checkRecycleBin(Facts facts, String cluster) {
-        return checkRecycleBin(
-                QuorumJudgement.judge(facts, cluster, scope.generation(), scope.etcds()), cluster);
-    }
-
-    /** Also returns the pruned snapshots, which it does not report. */
-    public DeletedData.Bin checkRecycleBin(List<EtcdCluster> statuses, String cluster) {
-        if (statuses.stream().noneMatch(ClusterStateLoader::lacksVolume)) {
-            return DeletedData.Bin.NONE;
-        }
-        try {
-            List<Deleted> bin = session.search().recycled();
-            List<Snapshot> recorded =
-                    bin.isEmpty() ? List.of() : session.search().snapshotsOfCluster(cluster);
-            List<DeletedData> found = DeletedData.of(cluster, statuses, recorded, bin);
-            reportDeleted(found, statuses);
-            return new DeletedData.Bin(found, commands.awsOptions());
-        } catch (AwsFailure failure) {
-            note(ProblemCode.BIN_UNREAD, "", failure.getMessage());
-            return DeletedData.Bin.NONE;
-        }
-    }
-
-    private static boolean lacksVolume(EtcdCluster etcd) {
-        return etcd.members().isEmpty()
-                || etcd.members().stream().anyMatch(member -> member.claims().isEmpty());
-    }
-
-    private void reportDeleted(List<DeletedData> found, List<EtcdCluster> statuses) {
-        List<DeletedData> missing =
-                found.stream()
-                        .filter(data -> data.kind() != DeletedData.Kind.EARLIER_SNAPSHOT)
-                        .filter(data -> statuses.stream().anyMatch(of -> data.mayBeOf(of.etcd())))
-                        .toList();
-        for (List<DeletedData> group : DeletedData.grouped(missing)) {
-            Problem problem = DeletedData.problem(group, commands.awsOptions());
-            report.add(problem);
-            if (group.get(0).kind() == DeletedData.Kind.VOLUME) {
-                report.next(problem.hint());
-            }
-        }
-    }
-
     /** The AMIs by snapshot id. Optional, because EC2 itself refuses to delete such a snapshot. */
     public Map<String, String> imagesOf(Collection<Snapshot> snapshots) {
         try {
@@ -296,11 +249,8 @@ public record ClusterStateLoader(
 
     /** Notes that AWS did not return an optional detail. */
     public void noteUnknown(String resource, String why) {
-        note(ProblemCode.UNTOLD, resource, why);
-    }
-
-    private void note(ProblemCode code, String resource, String summary) {
-        report.add(new Problem(code.word(), Severity.NOTE, resource, summary, code.remedy()));
+        ProblemCode code = ProblemCode.UNTOLD;
+        report.add(new Problem(code.word(), Severity.NOTE, resource, why, code.remedy()));
     }
 
     /** Checks one cluster and reports the problems with its volumes. */

@@ -10,6 +10,7 @@
 //SOURCES NameResolver.java
 //SOURCES Names.java
 //SOURCES OutputFile.java
+//SOURCES RecycleBinCheck.java
 //SOURCES ReportingCommand.java
 //SOURCES TextForm.java
 //SOURCES Typed.java

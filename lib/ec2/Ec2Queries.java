@@ -630,14 +630,15 @@ public final class Ec2Queries implements ClusterSearch {
         List<Deleted> all = new ArrayList<>(paged("listing volumes in the Recycle Bin of " + region, upTo(pages), token -> {
             var reply = ec2.listVolumesInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.volumes().stream().map(v -> new Deleted(present(v.volumeId(), "volumeId"),
-                    text(v.availabilityZone()), "", "", Objects.requireNonNullElse(v.recycleBinEnterTime(), Instant.MAX),
+                    text(v.availabilityZone()), "", text(v.snapshotId()), Objects.requireNonNullElse(v.size(), 0),
+                    Objects.requireNonNullElse(v.createTime(), Instant.EPOCH), Objects.requireNonNullElse(v.recycleBinEnterTime(), Instant.MAX),
                     present(v.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
                     reply.nextToken());
         }));
         all.addAll(paged("listing snapshots in the Recycle Bin of " + region, upTo(pages), token -> {
             var reply = ec2.listSnapshotsInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.snapshots().stream().map(s -> new Deleted(present(s.snapshotId(), "snapshotId"), "",
-                    text(s.description()), text(s.volumeId()), Objects.requireNonNullElse(s.recycleBinEnterTime(), Instant.MAX),
+                    text(s.description()), text(s.volumeId()), 0, Instant.EPOCH, Objects.requireNonNullElse(s.recycleBinEnterTime(), Instant.MAX),
                     present(s.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
                     reply.nextToken());
         }));

@@ -1,6 +1,7 @@
 package sets;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,7 +41,11 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
     public enum Kind {
         /** The member's last recorded volume. */
         VOLUME,
-        /** Another volume of the member was snapshotted after its deletion. */
+        /** The same, but etcd may have run on the empty volume that has replaced it. */
+        REPLACED_VOLUME,
+        /** No snapshot records it, and it looks like the member's. */
+        POSSIBLE_VOLUME,
+        /** The member has had its data on another volume since. */
         EARLIER_VOLUME,
         /** It may be its member's latest. */
         SNAPSHOT,
@@ -49,29 +54,34 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
     }
 
     /** @param recorded the snapshots of the cluster */
-    public static List<DeletedData> of(String cluster, List<EtcdCluster> judged, List<Snapshot> recorded, List<Deleted> bin) {
-        Records records = new Records(judged, recorded);
+    public static List<DeletedData> of(String cluster, Vacancies vacancies, List<Snapshot> recorded, List<Deleted> bin) {
+        Records records = new Records(vacancies.etcds(), recorded);
         String ours = SnapshotTags.description(cluster, "");
         List<DeletedData> found = new ArrayList<>();
+        List<Deleted> unrecorded = new ArrayList<>();
         for (Deleted deleted : bin) {
             Membership owner = records.owners.get(deleted.id());
-            if (owner != null && lacksVolume(owner, judged)) {
-                found.add(records.volume(deleted, owner));
-            }
-            if (deleted.description().startsWith(ours)) {
+            if (owner != null) {
+                records.volume(deleted, owner, vacancies.stateOf(owner)).ifPresent(found::add);
+            } else if (deleted.isVolume()) {
+                unrecorded.add(deleted);
+            } else if (deleted.description().startsWith(ours)) {
                 found.add(records.snapshot(deleted, deleted.description().substring(ours.length())));
             }
         }
+        // Each is named once, and for main if it may be main's.
+        List<Membership> members = new ArrayList<>(vacancies.members());
+        members.sort(Comparator.comparing(of -> !of.etcd().equals("main")));
+        Set<Deleted> named = new HashSet<>();
+        for (Membership of : members) {
+            boolean isVacant = vacancies.stateOf(of) == Vacancies.State.VACANT;
+            for (Deleted volume : new UnrecordedVolumes(cluster, of, vacancies, recorded).among(unrecorded)) {
+                if (named.add(volume)) {
+                    found.add(new DeletedData(volume, Kind.POSSIBLE_VOLUME, of.etcd(), of.member(), "", isVacant ? Instant.MAX : volume.at()));
+                }
+            }
+        }
         return found;
-    }
-
-    /** Once all volumes are deleted, only the snapshots name the members. */
-    private static boolean lacksVolume(Membership of, List<EtcdCluster> judged) {
-        List<EtcdCluster> own = judged.stream().filter(each -> each.etcd().equals(of.etcd())).toList();
-        boolean hasNoMembers = own.stream().anyMatch(each -> each.members().isEmpty());
-        return hasNoMembers || own.stream().flatMap(each -> each.members().stream())
-                .filter(member -> member.name().equals(of.member()))
-                .anyMatch(member -> member.claims().isEmpty());
     }
 
     /** What the snapshots and volumes that still exist say about deleted ones. */
@@ -110,11 +120,19 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
             return latest.getOrDefault(of, Instant.MIN).isAfter(time);
         }
 
-        /** The last volume is not dated by its deletion: a member that lags can go on writing backups. */
-        DeletedData volume(Deleted deleted, Membership of) {
-            boolean isEarlier = hasSnapshotAfter(of, deleted.at());
-            return new DeletedData(deleted, isEarlier ? Kind.EARLIER_VOLUME : Kind.VOLUME, of.etcd(), of.member(), "",
-                    isEarlier ? deleted.at() : Instant.MAX);
+        /**
+         * The last volume is not dated by its deletion: a member that lags can go on writing backups. Empty if the member has both
+         * its data and a later snapshot.
+         */
+        Optional<DeletedData> volume(Deleted deleted, Membership of, Vacancies.State state) {
+            boolean hasGoneOn = hasSnapshotAfter(of, deleted.at());
+            Kind kind = switch (state) {
+                case VACANT -> hasGoneOn ? Kind.EARLIER_VOLUME : Kind.VOLUME;
+                case RECREATED -> Kind.REPLACED_VOLUME;
+                case FILLED -> Kind.EARLIER_VOLUME;
+            };
+            return Optional.of(new DeletedData(deleted, kind, of.etcd(), of.member(), "", kind == Kind.VOLUME ? Instant.MAX : deleted.at()))
+                    .filter(any -> state != Vacancies.State.FILLED || !hasGoneOn);
         }
 
         DeletedData snapshot(Deleted deleted, String set) {
@@ -171,6 +189,9 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
         String of = first.etcd + " " + first.member;
         String what = switch (first.kind) {
             case VOLUME -> "the volume of " + of + " was deleted. It has all of this member's data";
+            case REPLACED_VOLUME -> "a volume of " + of + " was deleted, and an empty one has replaced it. It may have data that the cluster lacks";
+            case POSSIBLE_VOLUME -> "a deleted volume may be that of %s: %d GiB in %s, created at %s, deleted at %s".formatted(of, first.deleted.sizeGib(),
+                    first.deleted.zone(), first.deleted.createdAt().truncatedTo(ChronoUnit.SECONDS), first.deleted.at().truncatedTo(ChronoUnit.SECONDS));
             case EARLIER_VOLUME -> "an earlier volume of " + of + " was deleted. The member has had another one since";
             case SNAPSHOT -> "a snapshot of snapshot set " + first.set + " was deleted. It may be its member's latest";
             case EARLIER_SNAPSHOT -> "a snapshot of snapshot set " + first.set + " was deleted";
@@ -190,6 +211,14 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
     /** A snapshot of an unknown volume may be of any etcd cluster. */
     public boolean mayBeOf(String wanted) {
         return etcd.isEmpty() || etcd.equals(wanted);
+    }
+
+    public boolean mayBeLastVolume() {
+        return isVolume() && kind != Kind.EARLIER_VOLUME;
+    }
+
+    public Membership owner() {
+        return new Membership(etcd, member);
     }
 
     public String id() {

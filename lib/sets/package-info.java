@@ -9,6 +9,8 @@
 //SOURCES SnapshotSet.java
 //SOURCES SnapshotSets.java
 //SOURCES SnapshotTags.java
+//SOURCES UnrecordedVolumes.java
+//SOURCES Vacancies.java
 
 /**
  * Sets of snapshots: what to snapshot, what each snapshot must record, and whether a set could bring a quorum back. Pure.

@@ -7,11 +7,11 @@ import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.SnapshotRecord;
-import cluster.Verdict;
 import cluster.Volume;
 
 import command.ClusterState;
 import command.Context;
+import command.RecycleBinCheck;
 
 import image.Inspection;
 
@@ -137,11 +137,10 @@ public final class ClusterCheck {
         return Problem.note(ProblemCode.LAZY_LOAD, etcd.etcd(), summary, "");
     }
 
-    /** Lists the Recycle Bin only if a member has no volume. */
+    /** Lists the Recycle Bin only if a member may lack its data. */
     public void checkRecycleBin(List<EtcdCluster> etcds) {
-        if (etcds.stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
-            ops.loader().checkRecycleBin(etcds, cluster);
-        }
+        RecycleBinCheck check = new RecycleBinCheck(ops.loader(), facts, store, etcds, Set.of());
+        check.suggest(check.ifDataIsMissing());
     }
 
     /** Reports the steps to a healthy cluster, if it needs any. */

@@ -12,6 +12,7 @@ import cluster.Restores;
 
 import command.ClusterState;
 import command.Context;
+import command.RecycleBinCheck;
 
 import ec2.Ec2Writer;
 
@@ -93,7 +94,9 @@ public final class RestoreRun {
         if (!isSnapshotNamed) {
             ops.names().mustHaveTrace(state.facts(), cluster);
         }
-        DeletedData.Bin bin = ops.loader().checkRecycleBin(state.facts(), cluster);
+        RecycleBinCheck check = RecycleBinCheck.of(ops.loader(), state);
+        DeletedData.Bin bin = check.beforeRestore();
+        check.suggest(bin);
         set.ifPresent(name -> bin.pruned(name).forEach(ops.report()::add));
         return state;
     }

@@ -35,6 +35,7 @@ import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
+import sets.Vacancies;
 import cluster.Clusters;
 import cluster.Generation;
 import cluster.Reader;
@@ -44,9 +45,9 @@ import restore.RestoreDecisionsTest;
 /** All that the decisions say about an account, in lines that people can read and compare. */
 public final class DecisionsAsText {
     private static final List<Deleted> BIN = List.of(
-            new Deleted(Worlds.volumeId(Worlds.CLUSTER, "main", "c"), Worlds.REGION + "c", "", "", Instant.MAX, Instant.EPOCH),
-            new Deleted("vol-0123456789abcdef0", Worlds.REGION + "b", "", "", Instant.MAX, Instant.EPOCH),
-            new Deleted("snap-0123456789abcdef0", "", SnapshotTags.description(Worlds.CLUSTER, "s0"), "", Instant.MAX, Instant.EPOCH));
+            new Deleted(Worlds.volumeId(Worlds.CLUSTER, "main", "c"), Worlds.REGION + "c", "", "", 0, Instant.EPOCH, Instant.MAX, Instant.EPOCH),
+            new Deleted("vol-0123456789abcdef0", Worlds.REGION + "b", "", "", 0, Instant.EPOCH, Instant.MAX, Instant.EPOCH),
+            new Deleted("snap-0123456789abcdef0", "", SnapshotTags.description(Worlds.CLUSTER, "s0"), "", 0, Instant.EPOCH, Instant.MAX, Instant.EPOCH));
 
     private final List<String> lines = new ArrayList<>();
 
@@ -66,7 +67,8 @@ public final class DecisionsAsText {
         text.problems(Findings.of(judged, Set.of(), facts));
         List<Snapshot> snapshots = List.copyOf(facts.snapshots().values());
         text.snapshots(SnapshotPlan.of(new Clusters(facts), judged, asOneNewSet(snapshots)));
-        DeletedData.of(Worlds.CLUSTER, judged, snapshots, BIN).forEach(d -> text.add("  in the Recycle Bin until " + d.until()
+        Vacancies vacancies = new Vacancies(judged, facts, Set.of(), Map.of(), Instant.MAX);
+        DeletedData.of(Worlds.CLUSTER, vacancies, snapshots, BIN).stream().filter(d -> !d.isVolume() || vacancies.has(d.owner())).forEach(d -> text.add("  in the Recycle Bin until " + d.until()
                 + ": " + (d.isVolume() ? "volume " : "snapshot ") + d.id() + " of "
                 + d.etcd() + "/" + d.member() + ", as a snapshot recorded"));
         if (QuorumJudgement.clusters(facts).contains(Worlds.CLUSTER)) {

@@ -10,10 +10,12 @@ import cluster.Facts;
 import cluster.Instance;
 import cluster.Problem;
 import cluster.QuorumJudgement;
+import cluster.Volume;
 
 import command.AwsSession;
 import command.ClusterState;
 import command.ClusterStateLoader;
+import command.RecycleBinCheck;
 
 import image.Inspection;
 
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Checks the cluster as {@code verify-quorum-volumes --inspect} does, and asks the nodes too. */
 public final class Observer {
@@ -194,7 +197,11 @@ public final class Observer {
                         .addTo(facts);
         List<EtcdCluster> judged = loader.judge(facts, cluster);
         snapshotOnly.notes(judged).forEach(findings::add);
-        DeletedData.Bin recycleBin = loader.checkRecycleBin(judged, cluster);
+        // Also while etcd serves, so that a go-back shows no new copy after its confirmation.
+        DeletedData.Bin recycleBin =
+                new RecycleBinCheck(
+                                loader, facts, state.store(), judged, unusedVolumes(nodes, facts))
+                        .beforeRestore();
         for (EtcdCluster etcd : judged) {
             nodes.replaceAll(node -> VolumeSigns.explained(node, etcd));
         }
@@ -250,6 +257,13 @@ public final class Observer {
         console.err().println("Waiting for " + String.join(" and ", booting) + " to boot");
         queries.awaitBoot(booting, USUAL_BOOT);
         return observe(record, List.of());
+    }
+
+    private static Set<String> unusedVolumes(List<Node> nodes, Facts facts) {
+        return facts.volumes().stream()
+                .filter(volume -> nodes.stream().anyMatch(node -> node.volume(volume).isUnused()))
+                .map(Volume::id)
+                .collect(Collectors.toSet());
     }
 
     /** Whether its volume hangs again after its stop, or could not be detached. */

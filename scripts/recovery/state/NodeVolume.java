@@ -39,6 +39,11 @@ public record NodeVolume(
         return files.shows(VolumeFiles::isEmpty);
     }
 
+    /** Whether it is empty, and not because a recovery has set its data aside. */
+    public boolean isUnused() {
+        return files.shows(found -> found.isEmpty() && found.directories().started().isEmpty());
+    }
+
     boolean hasData() {
         return files.shows(found -> !found.isEmpty());
     }
