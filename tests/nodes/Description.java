@@ -120,6 +120,9 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         disk.statesBefore.forEach(
                 (token, old) -> out.accept("state-before-" + token + "=" + old.encode(List.of())));
         out.accept("accepted=" + disk.accepted);
+        disk.moved
+                .map(files -> files.movedAt().getEpochSecond() + " " + Disk.OTHER_FOLDER)
+                .ifPresent(folder -> out.accept("etcd_file=" + folder + "/wal/0-0.wal"));
         for (Disk.Trash trash : disk.trashcan) {
             long seconds = trash.movedAt().getEpochSecond();
             out.accept("trashed." + trash.data().token() + "=" + seconds + " " + seconds);

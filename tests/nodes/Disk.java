@@ -22,6 +22,8 @@ public final class Disk {
     /** Stands for a value that has changed on disk. Every copy of the member's database has it. */
     public static final String WRONG_VALUE = "/k/wrong";
 
+    public static final String OTHER_FOLDER = "old/data/main/member";
+
     public Optional<ManagerState> state = Optional.empty();
 
     /** The state file in Base64, if it is not the plain form of what etcd-manager has read. */
@@ -41,6 +43,9 @@ public final class Disk {
 
     /** Oldest first. */
     public final List<Trash> trashcan = new ArrayList<>();
+
+    /** Data that somebody has moved to {@link #OTHER_FOLDER}, and its last write. */
+    public Optional<Trash> moved = Optional.empty();
 
     public boolean hasWrongValue;
 
@@ -158,6 +163,7 @@ public final class Disk {
     Disk copy() {
         Disk copy = new Disk();
         copy.state = state;
+        copy.moved = moved;
         copy.isRuined = isRuined;
         copy.hasBadInode = hasBadInode;
         copy.lacksSuperblock = lacksSuperblock;

@@ -26,6 +26,14 @@ record DiskCopies(Volumes volumes, Cloud cloud) {
                 copy(disk, trash.data(), access, List.of(volume.id() + ":" + trash.data().token()))
                         .ifPresent(copies::add);
             }
+            disk.moved
+                    .flatMap(it -> copy(disk, it.data(), Access.UNREAD, List.of(Disk.OTHER_FOLDER)))
+                    .ifPresent(copies::add);
+        }
+        for (String id : volumes.recycled) {
+            Disk disk = volumes.disk(id);
+            copy(disk, disk.current().orElseThrow(), Access.UNREAD, List.of(id))
+                    .ifPresent(copies::add);
         }
         for (World.Snapshot snapshot : cloud.snapshots()) {
             List<String> names = new ArrayList<>(List.of(snapshot.id(), snapshot.volumeId()));

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the volumes and snapshots of a simulated account hold. */
@@ -33,6 +35,9 @@ public final class Volumes {
 
     /** The size of one staged database. */
     public long stagedKib = 1024;
+
+    /** The deleted volumes that a plan must name, because the Recycle Bin has them. */
+    public final Set<String> recycled = new TreeSet<>();
 
     /** Whether recover can read the snapshots. */
     boolean hasImages;

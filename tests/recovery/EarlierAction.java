@@ -21,6 +21,8 @@ enum EarlierAction {
     REMOVE_MEMBER,
     FORCE_NEW_CLUSTER,
     COMPACT,
+    /** Into another folder of the same volume. */
+    MOVE_FILES,
     /** Not an action, but a state of any outage. */
     NOSPACE;
 
@@ -33,6 +35,10 @@ enum EarlierAction {
             case WIPE_DATA -> {
                 onFiles(member, "rm -rf data");
                 ledger.wiped(member);
+            }
+            case MOVE_FILES -> {
+                onFiles(member, "mkdir -p old && mv data pki state old/ || test -d old/data");
+                ledger.moved(member);
             }
             case CUT_WAL -> {
                 onFiles(

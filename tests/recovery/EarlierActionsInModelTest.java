@@ -15,16 +15,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import practice.Settings;
+import practice.World;
+import practice.Worlds;
+
 import recovery.Combination.Condition;
 
 import scripts.recovery.nodes.NodeCommands;
 
+import support.RestoreFixture;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -40,7 +48,10 @@ class EarlierActionsInModelTest extends ModelFixture {
         OLD_TRASHCAN,
         CANCELLED_RESTORE,
         STOP_ETCD,
-        NOSPACE
+        NOSPACE,
+        /** A member's volume is in the Recycle Bin, and kops has created a blank one. */
+        BLANK_BESIDE_DELETED,
+        FILES_MOVED_ASIDE
     }
 
     private static final Instant CREATED = ModelOutage.BEGUN.minus(Duration.ofDays(700));
@@ -50,6 +61,13 @@ class EarlierActionsInModelTest extends ModelFixture {
                     KeyCopy.KUBE_PUBLIC,
                     "/registry/services/specs/default/kubernetes");
     private static final Map<String, Integer> OUTCOMES = new TreeMap<>();
+
+    private static final Set<Action> EMPTYING =
+            Set.of(Action.BLANK_BESIDE_DELETED, Action.FILES_MOVED_ASIDE);
+    private static final Settings WITH_BIN =
+            RestoreFixture.quick()
+                    .snapshotTakes(Duration.ofMinutes(5))
+                    .recycleBin(Duration.ofDays(7));
 
     static IntStream seeds() {
         return Seeds.of("MODEL_ACTIONS", "1-12");
@@ -65,9 +83,14 @@ class EarlierActionsInModelTest extends ModelFixture {
             actions.add(Action.values()[random.nextInt(Action.values().length)]);
         }
         Combination faults = Combination.sample(random.nextInt(5) == 0 ? 1 : 3, 1, seed).get(0);
-        outage = new ModelOutage(faults, home, world -> world, BASE);
+        if (!Collections.disjoint(actions, EMPTYING)) {
+            faults = withBlankMember(faults);
+        }
+        outage = new ModelOutage(faults, home, world -> world, BASE, WITH_BIN);
         outage.mayStopApi = true;
-        actions.forEach(action -> apply(action, faults));
+        for (Action action : actions) {
+            apply(action, faults);
+        }
         System.err.println("seed " + seed + ": " + faults + " after " + actions);
 
         Operator.Result result = new Operator(faults, outage).afterActions().recoverAndJudge();
@@ -89,8 +112,24 @@ class EarlierActionsInModelTest extends ModelFixture {
                         outage.nodes.members("events").stream().map(Member::node).toList();
                 outage.nodes.run(Map.of(), NodeCommands.call(nodes, "stop_etcd"), line -> {});
             }
+            case BLANK_BESIDE_DELETED -> {
+                World.Volume old = Worlds.named(faults.world()).volume(RecoverFixture.main("a"));
+                outage.account.cloud().recycle(old.detached(), ModelOutage.timeOf(10));
+                outage.volumes.recycled.add(old.id());
+            }
+            case FILES_MOVED_ASIDE -> {
+                EtcdData all = outage.data("main", "a", Combination.ALL);
+                outage.volumes.disk(Worlds.id("vol", "blank a")).moved =
+                        Optional.of(new Disk.Trash(all, ModelOutage.timeOf(Combination.ALL)));
+            }
             default -> outage.main().alarms.add("NOSPACE");
         }
+    }
+
+    private static Combination withBlankMember(Combination faults) {
+        List<Condition> members = new ArrayList<>(faults.members());
+        members.set(0, Condition.BLANK);
+        return new Combination(members, faults.set(), faults.backup(), faults.damage(), "");
     }
 
     private List<Member> ownMembers() {

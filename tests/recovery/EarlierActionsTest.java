@@ -206,7 +206,8 @@ class EarlierActionsTest extends LocalEtcdFixture {
                                                         "member " + member.name),
                                                 ledger.recoverableFrom(member.name)))
                         .toList();
-        WatchedEtcd.watch(etcd, simulated, ledger::servedBy, copies);
+        List<ClusterWatcher.Copy> all = Stream.concat(copies.stream(), ledger.moved()).toList();
+        WatchedEtcd.watch(etcd, simulated, ledger::servedBy, all);
         try {
             return judge(follow());
         } catch (AssertionError wrong) {

@@ -3,6 +3,9 @@ package recovery;
 import nodes.LocalEtcd;
 import nodes.LocalMember;
 
+import support.ClusterWatcher;
+import support.ClusterWatcher.Access;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The acknowledged writes to a real etcd, and which members' files still have them. */
 final class Ledger {
@@ -24,6 +28,7 @@ final class Ledger {
     private final Map<String, Set<String>> held = new HashMap<>();
     private final Set<String> withoutDatabase = new HashSet<>();
     private final Set<String> withoutWal = new HashSet<>();
+    private final Set<String> moved = new HashSet<>();
     private int count;
 
     Ledger(LocalEtcd etcd, Clients past, boolean hasBackup) {
@@ -64,6 +69,17 @@ final class Ledger {
     void wiped(LocalMember member) {
         held.put(member.name, Set.of());
         withoutWal.add(member.name);
+    }
+
+    void moved(LocalMember member) {
+        moved.addAll(held.get(member.name));
+        wiped(member);
+    }
+
+    /** The files that recover can only name. */
+    Stream<ClusterWatcher.Copy> moved() {
+        return Stream.of(new ClusterWatcher.Copy(List.of("old/data"), moved, Access.UNREAD))
+                .filter(any -> !moved.isEmpty());
     }
 
     void lostWal(LocalMember member) {
