@@ -909,6 +909,7 @@ describe_volume() ( # mount point
     [ ! -e etcd-ops/accepted ] || echo "$volume.accepted=$(briefly paste -sd ' ' etcd-ops/accepted)"
     [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(briefly base64 -w 0 "etcd-ops/recovery-$volume")"
     describe_trashcan "$volume"
+    describe_etcd_files "$volume"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
 )
 
@@ -923,6 +924,17 @@ describe_trashcan() ( # volume
         written=$(on_existing 'stat -c %Y' "$folder" "$folder/member/snap/db" "$folder"/member/wal/*.wal | sort -n | tail -n 1)
         echo "$1.trashed.${folder#*/}=$(stat -c %Z "$folder") $written"
     done
+)
+
+# Prints the time and path of the newest WALs, databases and archives, because somebody may have moved a member's data to another folder.
+# A database of any name has bbolt's magic number. A damaged folder that etcd never opens must not make the whole volume unknown.
+describe_etcd_files() ( # volume
+    found=$(timeout 10 find . -xdev -ignore_readdir_race '(' -path ./etcd-ops -o -path ./data-trashcan -o -path ./lost+found ')' -prune -o \
+        -type f -size +0 '(' -name '*.wal' -o -name '*.wal.*' -o -name db -o -name '*.db' -o -name '*.db.*' -o \
+        -name '*.tar' -o -name '*.tgz' -o -name '*.gz' -o -name '*.xz' -o -name '*.bz2' -o -name '*.zst' -o -name '*.zip' -o \
+        -size +15k ! -name '*.snap' ! -name '*.tmp' -exec sh -c '[ "$(od -An -t x1 -j 16 -N 4 "$0")" = " ed da 0c ed" ]' {} ';' ')' \
+        -printf '%Ts %P\n' 2>/dev/null) || echo "$1.search_failed=yes"
+    printf '%s\n' "$found" | sort -rn | tr -c '[:print:]\n' '?' | sed -n "1,100s/^[0-9]/$1.etcd_file=&/p"
 )
 
 # Succeeds if this data never held a key of its clients. A restore that keeps failing leaves such a directory at each attempt, and

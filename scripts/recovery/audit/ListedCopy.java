@@ -7,6 +7,8 @@ import cluster.Snapshot;
 
 import scripts.recovery.state.Lead;
 
+import sets.DeletedData;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -45,6 +47,7 @@ public record ListedCopy(
         STALLED,
         NOT_YET,
         READ_FAILED,
+        MOVED,
         /** Its snapshot is awaited, and is given up only if it fails or is damaged. */
         IF_UNUSABLE
     }
@@ -76,6 +79,21 @@ public record ListedCopy(
         };
     }
 
+    /**
+     * @param group one of {@link DeletedData#grouped}, whose latest stands for the others
+     */
+    public static ListedCopy ofDeleted(String etcd, List<DeletedData> group, DeletedData.Bin bin) {
+        DeletedData latest = group.get(0);
+        Standing standing =
+                latest.kind() == DeletedData.Kind.VOLUME ? Standing.AHEAD : Standing.UNREAD;
+        return of(etcd, latest.id(), standing, DeletedData.problem(group, bin.awsOptions()));
+    }
+
+    /** For files that were moved aside on a volume. */
+    public static ListedCopy ofStray(String etcd, String name, Problem warning) {
+        return unread(etcd, name, warning).because(Obstacle.MOVED);
+    }
+
     public static String keyOf(Problem warning) {
         return warning.code() + " " + warning.resource();
     }
@@ -105,6 +123,17 @@ public record ListedCopy(
 
     ListedCopy pending(Optional<Snapshot> snapshot) {
         return new ListedCopy(etcd, name, Standing.PENDING, keys, message, snapshot);
+    }
+
+    public ListedCopy asWarning() {
+        return new ListedCopy(etcd, name, Standing.INCLUDED, keys, message, awaited);
+    }
+
+    /** Whether it is unread only until the operator tries again, or brings it back. */
+    public boolean isWithinOperatorsReach() {
+        boolean isDeletedVolume = message.is(ProblemCode.IN_RECYCLE_BIN) && name.startsWith("vol-");
+        boolean isMoved = keys.stream().anyMatch(key -> key.endsWith(" " + Obstacle.MOVED));
+        return isDeletedVolume || isMoved || message.is(ProblemCode.COPY_UNREAD);
     }
 
     public boolean is(Standing... standings) {

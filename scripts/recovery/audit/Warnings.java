@@ -80,21 +80,12 @@ record Warnings(Inventory inventory, Kept kept) {
         return unread(item, item.name(), question + "It was not read.");
     }
 
-    /** The latest of a group stands for the others. */
     List<ListedCopy> inRecycleBin(Set<String> ids) {
         List<DeletedData> found =
                 inventory.recycleBin().stream().filter(data -> ids.contains(data.id())).toList();
-        return DeletedData.grouped(found).stream().map(this::deleted).toList();
-    }
-
-    private ListedCopy deleted(List<DeletedData> group) {
-        DeletedData latest = group.get(0);
-        boolean isAhead = latest.kind() == DeletedData.Kind.VOLUME;
-        return ListedCopy.of(
-                etcd(),
-                latest.id(),
-                isAhead ? ListedCopy.Standing.AHEAD : ListedCopy.Standing.UNREAD,
-                DeletedData.problem(group, inventory.now().recycleBin().awsOptions()));
+        return DeletedData.grouped(found).stream()
+                .map(group -> ListedCopy.ofDeleted(etcd(), group, inventory.now().recycleBin()))
+                .toList();
     }
 
     /** The recovery point says that their writes are lost, so they need no other confirmation. */

@@ -97,11 +97,14 @@ record VolumeParser(Fields fields, boolean isMounted, boolean isEmpty) {
         Map<String, ManagerState> before = new TreeMap<>();
         fields.startingWith("state-before-")
                 .forEach((token, file) -> before.put(token, ManagerState.parse(file)));
+        Optional<ManagerState> state = fields.required("state").map(ManagerState::parse);
+        VolumeFiles.Directories directories = directories();
         return new VolumeFiles(
                 isEmpty,
-                fields.required("state").map(ManagerState::parse),
+                state,
                 before,
-                directories(),
+                directories,
+                new StrayParser(state, before, directories).parse(fields),
                 new VolumeFiles.Space(
                         fields.number("used_kib") * KIB,
                         fields.number("free_kib") * KIB,

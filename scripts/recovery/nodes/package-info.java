@@ -14,6 +14,7 @@
 //SOURCES NodeLocks.java
 //SOURCES NodeParser.java
 //SOURCES NodeQueries.java
+//SOURCES StrayParser.java
 //SOURCES VolumeParser.java
 
 /** Typed calls to the functions of {@code runbooks/commands.sh}. */

@@ -77,7 +77,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         .anyMatch(
                                 copy ->
                                         !copy.is(ListedCopy.Standing.UNREAD)
-                                                || copy.message().is(ProblemCode.COPY_UNREAD));
+                                                || copy.isWithinOperatorsReach());
         return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
     }
 
@@ -224,7 +224,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
             boolean losesMore = accepted == null || RestorePoint.of(point).losesMoreThan(accepted);
             if (point.loss() != DataLoss.NONE && losesMore && !kept.mayLose(point.etcd())) {
                 String restore = "The restore of " + point.etcd();
-                return Optional.of(restore + " can lose more data than you confirmed.");
+                return Optional.of(restore + " has another data loss than you confirmed.");
             }
             mayLoseData |= point.loss() != DataLoss.NONE;
         }

@@ -59,7 +59,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     /** Any trashcan holds this same cluster then, and says nothing about the copies before it. */
     private static Optional<Reset> withoutTrashcan(RebuildSources sources, Observation now)
             throws Halt {
-        Optional<ClusterIdentity> served = answering(now).map(node -> identity(node, now));
+        Optional<ClusterIdentity> served = served(now);
         if (served.isEmpty() || Consent.keepsNewCluster(now)) {
             return Optional.empty();
         }
@@ -147,8 +147,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
 
     /** Offers each trashcan that was given up only because the new data has long been in use. */
     static List<Problem> ofKeptData(Observation now) {
-        ClusterIdentity served =
-                answering(now).map(node -> identity(node, now)).orElse(ClusterIdentity.UNKNOWN);
+        ClusterIdentity served = served(now).orElse(ClusterIdentity.UNKNOWN);
         List<Problem> warnings = new ArrayList<>();
         for (Trashed data : Trashed.of(ETCD, now)) {
             if (served.isKept(data.movedAt(), now.time()) && !served.predates(data.writtenAt())) {
@@ -211,6 +210,11 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
                             .allMatch(disk -> disk.is(Kind.MISSING, Kind.EMPTY, Kind.LEFTOVERS));
             return hasNoData ? Optional.of(ClusterIdentity.BLANK) : Optional.empty();
         }
+        return served(now);
+    }
+
+    /** Empty unless main serves. */
+    static Optional<ClusterIdentity> served(Observation now) {
         return answering(now).map(node -> identity(node, now));
     }
 

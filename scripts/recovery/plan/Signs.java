@@ -31,7 +31,7 @@ import java.util.Optional;
 /** The signs of later writes that do not come from reading a copy. No proof overrules them. */
 record Signs(RebuildSources sources, Observation now, Choice choice) {
     /** etcd-manager takes a backup this often. A smaller lead over a snapshot is not a decision. */
-    private static final Duration BACKUP_INTERVAL = Duration.ofMinutes(15);
+    static final Duration BACKUP_INTERVAL = Duration.ofMinutes(15);
 
     private String etcd() {
         return choice.etcd();
@@ -54,6 +54,12 @@ record Signs(RebuildSources sources, Observation now, Choice choice) {
         if (choosesMain && choice.refusal().isEmpty()) {
             list.addAll(new OlderCopies(sources, now).listed(choice));
         }
+        boolean isReset =
+                list.stream().anyMatch(copy -> copy.is(ListedCopy.Standing.OTHER_CLUSTER))
+                        || choice.refusal()
+                                .filter(halt -> halt.code() == ProblemCode.CLUSTER_RESET)
+                                .isPresent();
+        list.addAll(new CopiesOutOfReach(now, choice).all(steps, isReset));
         return list;
     }
 

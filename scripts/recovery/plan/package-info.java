@@ -4,6 +4,7 @@
 //SOURCES Candidates.java
 //SOURCES Choice.java
 //SOURCES Consent.java
+//SOURCES CopiesOutOfReach.java
 //SOURCES CopyReader.java
 //SOURCES DataDoubts.java
 //SOURCES Decision.java

@@ -165,6 +165,10 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return directories().map(VolumeFiles.Directories::trashed).orElse(List.of());
     }
 
+    public List<StrayCopy> strays() {
+        return files().map(VolumeFiles::strays).orElse(List.of());
+    }
+
     /** The volume, and the directory of this token. */
     public String locationOf(String token) {
         boolean isTrashed = trashed().stream().anyMatch(data -> data.token().equals(token));

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param isEmpty whether it holds no member, by the rule of etcd-manager
  * @param stateFile empty if it is missing or has no content
  * @param statesBefore by token, the state file that a switch to it has replaced
+ * @param strays newest first
  * @param keyFaults the paths of the unusable keys and certificates, without the extension. They are
  *     checked only if a member of the node does not serve
  * @param record of a recovery, in Base64
@@ -20,6 +21,7 @@ public record VolumeFiles(
         Optional<ManagerState> stateFile,
         Map<String, ManagerState> statesBefore,
         Directories directories,
+        List<StrayCopy> strays,
         Space space,
         List<Certificate> certificates,
         List<String> keyFaults,

@@ -50,6 +50,7 @@
 //SOURCES Silence.java
 //SOURCES StagedData.java
 //SOURCES StartLog.java
+//SOURCES StrayCopy.java
 //SOURCES Switchover.java
 //SOURCES Trashed.java
 //SOURCES UnusableCopy.java

@@ -90,6 +90,12 @@ public record RecoverReport(RecoveryRun run) {
         now.problems().stream()
                 .filter(problem -> problem.is(ProblemCode.VALUE_IGNORED))
                 .forEach(report::add);
+        boolean mayRestore = !plan.recoveryPoints().isEmpty() || plan.refusal().isPresent();
+        if (mayRestore || !now.hasLeaders()) {
+            now.problems().stream()
+                    .filter(problem -> problem.is(ProblemCode.BIN_UNREAD))
+                    .forEach(report::add);
+        }
         for (FailedVolume failed : FailedVolume.in(now)) {
             if (failed.isIoDisabled()) {
                 report.add(

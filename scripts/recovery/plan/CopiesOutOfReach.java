@@ -1,0 +1,160 @@
+package scripts.recovery.plan;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+
+import image.ClusterIdentity;
+import image.KubeSystem;
+
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.StrayCopy;
+
+import sets.DeletedData;
+import sets.RecoveryPoint;
+
+import steps.Step;
+
+import store.BackupStore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Lists the copies that only the operator can bring back: files that were moved aside on a volume,
+ * and the deleted volumes of an earlier cluster. They cannot be read, and a node may show them only
+ * after a rebuild has begun, so no proof applies.
+ */
+record CopiesOutOfReach(Observation now, Choice choice) {
+    private static final int MOST_PATHS = 3;
+
+    private String etcd() {
+        return choice.etcd();
+    }
+
+    /**
+     * @param steps those on volumes that the plan takes
+     * @param isReset whether other copies show that the present cluster has replaced an earlier one
+     */
+    List<ListedCopy> all(List<Step> steps, boolean isReset) {
+        if (Observation.isExpendable(etcd())) {
+            return List.of();
+        }
+        if (isReset) {
+            return before(Instant.MAX);
+        }
+        Optional<RecoveryPoint> restore =
+                steps.stream()
+                        .flatMap(step -> step.recoveryPoints().stream())
+                        .filter(point -> point.etcd().equals(etcd()))
+                        .filter(point -> point.loss() != RecoveryPoint.DataLoss.NONE)
+                        .findFirst();
+        Optional<Rebuild> rebuild = choice.rebuild().filter(it -> !it.keepsData() && !it.isBump());
+        if (restore.isEmpty() && rebuild.isEmpty() && hasOwnQuorum()) {
+            // Nothing is given up, so this needs no confirmation.
+            return recentBirth().map(this::before).orElse(List.of()).stream()
+                    .map(ListedCopy::asWarning)
+                    .toList();
+        }
+        Instant keptUntil =
+                rebuild.map(Rebuild::data)
+                        .filter(data -> data.at() > 0 && data.salvage() == null)
+                        .map(data -> Instant.ofEpochMilli(data.at()))
+                        .or(() -> restore.flatMap(RecoveryPoint::source).map(it -> it.at()))
+                        .or(() -> now.store(etcd()).flatMap(BackupStore::newestAt))
+                        .orElse(Instant.EPOCH);
+        List<ListedCopy> list = new ArrayList<>();
+        for (MemberDisk disk : now.disks(etcd())) {
+            Instant limit = keptUntil.minus(longestLag(disk));
+            strays(disk, copy -> copy.writtenAt().isAfter(limit)).ifPresent(list::add);
+        }
+        return list;
+    }
+
+    private boolean hasOwnQuorum() {
+        return now.commits(etcd()).hasQuorum()
+                || now.commits(etcd()).canElect(Survivors.voters(etcd(), now));
+    }
+
+    /** If a member's own data was moved, one that lags may have gone on taking backups. */
+    private static Duration longestLag(MemberDisk disk) {
+        return disk.is(MemberDisk.Kind.MEMBER) ? Signs.BACKUP_INTERVAL : ClusterIdentity.KEPT_AFTER;
+    }
+
+    /** When the serving Kubernetes cluster was created, unless it is old or was accepted. */
+    private Optional<Instant> recentBirth() {
+        if (now.disks(etcd()).stream().anyMatch(disk -> disk.hasChosen(disk.token()))) {
+            return Optional.empty();
+        }
+        return Reset.served(now)
+                .filter(any -> etcd().equals(Reset.ETCD))
+                .flatMap(
+                        served ->
+                                served.isBlank()
+                                        ? Optional.of(now.time())
+                                        : served.namespace().flatMap(KubeSystem::createdAt))
+                .filter(born -> born.plus(ClusterIdentity.KEPT_AFTER).isAfter(now.time()));
+    }
+
+    private List<ListedCopy> before(Instant born) {
+        List<ListedCopy> list = new ArrayList<>();
+        for (DeletedData data : now.recycleBin().all()) {
+            boolean mayBeOwn = data.mayBeLastVolume() && data.mayBeOf(etcd());
+            if (mayBeOwn && data.deleted().createdAt().isBefore(born)) {
+                list.add(ListedCopy.ofDeleted(etcd(), List.of(data), now.recycleBin()));
+            }
+        }
+        for (MemberDisk disk : now.disks(etcd())) {
+            strays(disk, copy -> copy.writtenAt().isBefore(born)).ifPresent(list::add);
+        }
+        return list;
+    }
+
+    /** The newest on a volume stands for the others. */
+    private Optional<ListedCopy> strays(MemberDisk disk, Predicate<StrayCopy> matters) {
+        List<StrayCopy> copies = disk.strays().stream().filter(matters).toList();
+        if (copies.isEmpty()) {
+            return Optional.empty();
+        }
+        String name = disk.volumeId() + ":/" + copies.get(0).path();
+        String summary =
+                "%s of %s/%s on %s %s. recover does not read such files, and they may have later writes."
+                        .formatted(
+                                disk.volumeId(),
+                                etcd(),
+                                disk.member(),
+                                disk.nodeId(),
+                                finding(copies));
+        String hint =
+                "To use them, move them back, and run recover again. To inspect them, see runbooks/restore-troubleshooting.md, Files in another folder";
+        return Optional.of(
+                ListedCopy.ofStray(
+                        etcd(),
+                        name,
+                        Problem.warning(ProblemCode.WRITES_NOT_SAVED, name, summary, hint)));
+    }
+
+    private static String finding(List<StrayCopy> copies) {
+        List<StrayCopy> found = new ArrayList<>(copies);
+        found.remove(StrayCopy.UNSEARCHED);
+        if (found.isEmpty()) {
+            return "could not be searched for etcd's files in other folders";
+        }
+        String paths =
+                found.stream()
+                        .limit(MOST_PATHS)
+                        .map(StrayCopy::path)
+                        .collect(Collectors.joining(", "));
+        String more =
+                found.size() > MOST_PATHS ? " and " + (found.size() - MOST_PATHS) + " more" : "";
+        return "has etcd's files in %s%s, last written at %s"
+                .formatted(paths, more, found.get(0).writtenAt());
+    }
+}

@@ -1,0 +1,221 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import nodes.Disk;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import practice.Fault;
+import practice.World;
+import practice.Worlds;
+
+import support.Harness;
+import support.RestoreFixture;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A plan names the data that is in the Recycle Bin or in another folder. */
+@Tag("slow")
+class CopiesOutOfReachTest extends ModelFixture {
+    private static final String OWN = RecoverFixture.main("a");
+    private static final Instant LOST_AT = ModelOutage.timeOf(10);
+
+    private World.Volume own;
+
+    /** The backup has 5 keys of 7. */
+    private void begin(String members, String set) {
+        Combination faults =
+                Combination.parse(members + " set=" + set + " backup=NEWER damage=BOTH");
+        own = Worlds.named(faults.world()).volume(OWN).detached();
+        outage =
+                new ModelOutage(
+                        faults,
+                        home,
+                        world -> world,
+                        GridOutage.newCluster("own", LOST_AT.minus(Duration.ofDays(300))),
+                        RestoreFixture.quick().recycleBin(Duration.ofDays(7)));
+    }
+
+    private void recycle(World.Volume volume, Instant at) {
+        outage.account.cloud().recycle(volume, at);
+    }
+
+    private void moveAside(Instant written) {
+        outage.nodes.member("main", "a").disk().moved =
+                Optional.of(new Disk.Trash(outage.data("main", "a", Combination.ALL), written));
+    }
+
+    private String moved() {
+        return outage.nodes.member("main", "a").volume() + ":/" + Disk.OTHER_FOLDER;
+    }
+
+    private List<String> named(String... options) {
+        return outage.recover(options).texts("excluded_copies", "name");
+    }
+
+    private void assertPlainYesChangesNothing() {
+        Harness.Ran ran = outage.recover("--yes");
+        assertTrue(ran.code() >= 20, ran.shown());
+        assertEquals(List.of(), outage.nodes.changes, ran.shown());
+        assertEquals(List.of(), outage.account.made(), ran.shown());
+    }
+
+    private Harness mainScripts() {
+        return outage.account.harness().with(outage.variables);
+    }
+
+    private static List<String> inBin(Harness.Ran ran) {
+        return ran.json()
+                .get("problems")
+                .valueStream()
+                .filter(problem -> problem.get("code").asText().equals("IN_RECYCLE_BIN"))
+                .map(problem -> problem.get("resource").asText())
+                .toList();
+    }
+
+    private void assertMainScriptsName(List<String> volumes) {
+        assertEquals(volumes, inBin(mainScripts().verify()));
+        assertEquals(volumes, inBin(mainScripts().paste("fix-tags")));
+        assertEquals(volumes, inBin(mainScripts().restoreVolume("--etcd", "main")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BLANK, NEWER",
+        "BLANK, MISSING",
+        "NO_VOLUME, MISSING",
+        "BLANK BLANK BLANK, OLDER",
+        "NO_VOLUME NO_VOLUME NO_VOLUME, MISSING"
+    })
+    void a_deleted_volume_needs_a_confirmed_plan(String members, String set) {
+        begin(members, set);
+        recycle(own, LOST_AT);
+
+        assertEquals(List.of(OWN), named());
+        assertMainScriptsName(List.of(OWN));
+        assertPlainYesChangesNothing();
+        assertRecovers(5);
+    }
+
+    @Test
+    void the_recovered_volume_brings_back_every_key() {
+        begin("BLANK", "NEWER");
+        recycle(own, LOST_AT);
+        assertTrue(screen().contains("recycle-bin --volume-id " + OWN), screen());
+
+        outage.account.ec2().restoreVolumeFromRecycleBin(r -> r.volumeId(OWN));
+
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void volumes_of_another_zone_size_or_time_are_not_named() {
+        begin("BLANK", "MISSING");
+        String zone = own.zone();
+        Instant created = own.createdAt();
+        recycle(World.Volume.gp3(Worlds.id("vol", "size"), zone, 8, created), LOST_AT);
+        recycle(own.id(Worlds.id("vol", "zone")).zone(Worlds.REGION + "b"), LOST_AT);
+        recycle(own.id(Worlds.id("vol", "old")), ModelOutage.timeOf(1));
+        Instant late = ModelOutage.timeOf(11).plusSeconds(60);
+        recycle(own.id(Worlds.id("vol", "new")).createdAt(late), late.plusSeconds(60));
+        assertEquals(List.of(), named());
+
+        for (int n = 0; n < 20; n++) {
+            recycle(own.id(Worlds.id("vol", "pvc " + n)).createdAt(ModelOutage.timeOf(2)), LOST_AT);
+        }
+        assertEquals(3, inBin(mainScripts().verify()).size());
+        recycle(own, LOST_AT);
+        assertEquals(List.of(OWN), inBin(mainScripts().verify()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NEWER", "MISSING"})
+    void they_are_named_after_a_new_cluster_has_started(String set) {
+        begin("BLANK", set);
+        recycle(own, LOST_AT);
+        moveAside(LOST_AT);
+        String backup = mainBackup();
+        Instant born = ModelOutage.timeOf(11).plusSeconds(600);
+        outage.nodes
+                .plane()
+                .replaceMain("new", GridOutage.newCluster("new", born), born, List.of("a"));
+        outage.nodes.member("main", "a").disk().trashcan.clear();
+        outage.nodes.plane().backUp();
+
+        Harness.Ran ran = outage.recover();
+
+        assertTrue(ran.errors().contains("CLUSTER_RESET"), ran.shown());
+        assertEquals(List.of(OWN, moved()), ran.texts("excluded_copies", "name"));
+        assertTrue(named("--to", backup).containsAll(List.of(OWN, moved())));
+        assertMainScriptsName(List.of(OWN));
+    }
+
+    private String mainBackup() {
+        return ModelOutage.timeOf(5) + "-000001";
+    }
+
+    @Test
+    void a_restore_over_a_damaged_volume_names_a_later_deleted_one() {
+        begin("DAMAGED", "MISSING");
+        World.Volume other = own.id(Worlds.id("vol", "other"));
+        World earlier = Worlds.named("single-master").without(OWN).plus(other);
+        for (World.Snapshot snapshot : Worlds.set("old", earlier, ModelOutage.timeOf(1))) {
+            outage.account.cloud().put(snapshot);
+        }
+        recycle(other, LOST_AT);
+
+        assertTrue(named().contains(other.id()), screen());
+    }
+
+    @Test
+    void a_denied_read_of_the_bin_is_reported() {
+        begin("BLANK", "NEWER");
+        outage.account.cloud().fault(Fault.next(999, "ListVolumesInRecycleBin", Fault.Kind.DENIED));
+
+        assertTrue(outage.recover().texts("problems", "code").contains("BIN_UNREAD"), screen());
+        assertRecovers(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLANK, MISSING", "BLANK, NEWER", "BLANK BLANK BEHIND, MISSING"})
+    void moved_files_need_a_confirmed_plan(String members, String set) {
+        begin(members, set);
+        moveAside(LOST_AT);
+
+        assertEquals(List.of(moved()), named());
+        assertTrue(screen().contains("of main/a on " + Worlds.instanceId(Worlds.CLUSTER, "a")));
+        assertPlainYesChangesNothing();
+        assertRecovers(5);
+    }
+
+    @Test
+    void a_rejoin_names_a_recent_copy_and_not_an_old_one() {
+        begin("CURRENT NO_VOLUME NO_VOLUME", "MISSING");
+        moveAside(LOST_AT);
+        assertEquals(List.of(moved()), named());
+
+        moveAside(ModelOutage.timeOf(1));
+        assertEquals(List.of(), named());
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void a_cluster_that_serves_is_not_asked_about_either() {
+        begin("CURRENT CURRENT CURRENT", "NEWER");
+        moveAside(LOST_AT);
+        recycle(own.id(Worlds.id("vol", "other")), LOST_AT);
+
+        Harness.Ran ran = outage.recover().mustEnd("healthy", 0);
+
+        assertFalse(ran.shown().matches("(?s).*(old/data|IN_RECYCLE_BIN).*"), ran.shown());
+    }
+}

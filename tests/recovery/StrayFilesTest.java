@@ -1,0 +1,94 @@
+package recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import cluster.Instance;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import scripts.recovery.nodes.NodeCommands;
+import scripts.recovery.nodes.NodeParser;
+import scripts.recovery.state.ManagerState;
+import scripts.recovery.state.Node;
+import scripts.recovery.state.StrayCopy;
+
+import support.Checkout;
+import support.Processes;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** Which copies a node finds on a volume whose files an operator has moved. */
+@Tag("ci")
+class StrayFilesTest {
+    private static final String NODE =
+            """
+            . runbooks/on-a-node.sh && mkdir "$0/master-vol-1" && cd "$0/master-vol-1" || exit
+            m=data/token/member && mkdir -p $m/wal $m/snap pki/token && echo "$STATE" | base64 -d >state
+            echo entries >$m/wal/0-0.wal
+            { head -c 16 /dev/zero && printf '\\355\\332\\014\\355' && head -c 20000 /dev/zero; } >$m/snap/db
+            printf '%s=\\n' identified booted runtime kubelet api_server etcd_versions lock temporary_key_user empty_volumes
+            printf '%s\\n' time=1 mounted_volumes=vol-1
+            eval "$1" && describe_part vol-1 describe_volume "$PWD"
+            """;
+
+    @TempDir private Path folder;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true                                                        |
+                    cp $m/snap/db $m/snap/1.snap.db; cp $m/snap/db $m/snap/tmp1 |
+                    cp $m/wal/0-0.wal $m/wal/0-0.wal.broken                     |
+                    for d in etcd-ops data-trashcan lost+found; do cp -r data $d; done |
+                    head -c 99999 /dev/zero >notes.txt                          |
+                    rm -r state pki                                             |
+                    mkdir old; mv data pki state old                            | old/data/token/member
+                    mkdir -p "a b/c/d"; mv data "a b/c/d"                       | a b/c/d/data/token/member
+                    mv data data.bak                                            | data.bak/token/member
+                    mv data/token data/token.bak                                | data/token.bak/member
+                    mv data/token data/old; mv pki/token pki/old                | data/old/member
+                    mv $m $m.old                                                | data/token/member.old
+                    mv $m .                                                     | member
+                    mv $m/wal $m/wal.old                                        | data/token/member/wal.old
+                    cp $m/snap/db $m/snap/db.bak                                | data/token/member/snap/db.bak
+                    cp -r $m/wal wal-copy                                       | wal-copy
+                    cp $m/snap/db snapshot.db                                   | snapshot.db
+                    cp $m/snap/db monday                                        | monday
+                    tar -czf saved.tar.gz data                                  | saved.tar.gz
+                    mv data "$(printf "x\\033y")"                                | x?y/token/member
+                    """)
+    void only_files_outside_their_place_are_copies(String action, String path) throws Exception {
+        String state = new ManagerState("token", "3.5.0").encode(List.of());
+        Processes.Ended ended =
+                Processes.run(
+                        Checkout.root(),
+                        Map.of("STATE", state),
+                        "sh",
+                        "-c",
+                        NODE,
+                        folder.toString(),
+                        action);
+        assertEquals(0, ended.code(), ended.err());
+
+        assertEquals(path == null ? List.of() : List.of(path), strays(ended.out()));
+    }
+
+    private static List<String> strays(String described) {
+        Instance instance = new Instance("i-1", "running", "", "", "", Map.of(), Instant.EPOCH);
+        NodeCommands.Output answer =
+                new NodeCommands.Output(
+                        NodeCommands.Exit.SUCCESS, described.lines().toList(), List.of());
+        Node node = NodeParser.parse(instance, List.of(), answer);
+        return node.volumes().get("vol-1").files().ifRead().orElseThrow().strays().stream()
+                .map(StrayCopy::path)
+                .toList();
+    }
+}
