@@ -15,12 +15,15 @@ import practice.Fault;
 import practice.World;
 import practice.Worlds;
 
+import scripts.recovery.nodes.NodeCommands;
+
 import support.Harness;
 import support.RestoreFixture;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A plan names the data that is in the Recycle Bin or in another folder. */
@@ -193,6 +196,35 @@ class CopiesOutOfReachTest extends ModelFixture {
 
         assertEquals(List.of(moved()), named());
         assertTrue(screen().contains("of main/a on " + Worlds.instanceId(Worlds.CLUSTER, "a")));
+        assertPlainYesChangesNothing();
+        assertRecovers(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MISSING", "NEWER"})
+    void files_that_only_a_mount_shows_stop_the_run(String set) {
+        begin("BLANK", set);
+        moveAside(LOST_AT);
+        String name = moved();
+        List<String> node = List.of(outage.nodes.member("main", "a").node());
+        outage.nodes.run(Map.of(), NodeCommands.call(node, "stop_etcd"), line -> {});
+        outage.mayStartInVain = true;
+
+        Harness.Ran ran = confirm();
+
+        assertTrue(ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
+        assertEquals(List.of(name), ran.texts("excluded_copies", "name"));
+        assertRecovers(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CURRENT, MISSING", "CURRENT, NEWER", "CURRENT NO_VOLUME NO_VOLUME, NEWER"})
+    void a_volume_that_looks_intact_to_EC2_is_no_exception(String members, String set) {
+        begin(members, set);
+        disk("a").setAside();
+        moveAside(LOST_AT);
+
+        assertEquals(List.of(moved()), named());
         assertPlainYesChangesNothing();
         assertRecovers(5);
     }

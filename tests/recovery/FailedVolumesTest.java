@@ -250,7 +250,7 @@ class FailedVolumesTest extends ModelFixture {
         Harness.Ran ran = confirm().mustEnd("partial", 21);
 
         assertTrue(ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
-        assertTrue(ran.err().contains("The next plan takes main from S3 backup"), ran.err());
+        assertTrue(ran.err().contains("instead of the data of a."), ran.err());
     }
 
     @Test

@@ -6,6 +6,7 @@ import scripts.recovery.plan.RecoveryPlan;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
+import sets.RecoveryPoint.Source;
 
 import java.util.Optional;
 
@@ -32,11 +33,22 @@ record NextPlan(RecoveryPlan first, RecoveryPlan next) {
         if (before.isEmpty()) {
             return Optional.of(takes + ", which this one did not.");
         }
-        if (!origin(before.get()).equals(origin(point))) {
+        if (!haveSameData(before.get(), point)) {
             return Optional.of(takes + ", instead of " + origin(before.get()) + ".");
         }
         return Optional.of(takes + " too, but with another data loss.")
                 .filter(any -> point.loss().compareTo(before.get().loss()) > 0);
+    }
+
+    /** A snapshot has the data of its set. */
+    private static boolean haveSameData(RecoveryPoint one, RecoveryPoint other) {
+        boolean areOfOneTime = one.source().map(Source::at).equals(other.source().map(Source::at));
+        boolean areOnlyStored = isOnlyStored(one) && isOnlyStored(other);
+        return origin(one).equals(origin(other)) || areOnlyStored && areOfOneTime;
+    }
+
+    private static boolean isOnlyStored(RecoveryPoint point) {
+        return point.survivors().isEmpty() && point.salvage().isEmpty();
     }
 
     private static String origin(RecoveryPoint point) {
