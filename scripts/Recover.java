@@ -136,7 +136,7 @@ public final class Recover extends ReportingCommand {
     private boolean avoidsInstanceConnect;
 
     private final Optional<NodeCommands> givenNodes;
-    private Optional<Dialogue> shown = Optional.empty();
+    private Optional<Dialogue> view = Optional.empty();
 
     public Recover() {
         givenNodes = Optional.empty();
@@ -167,7 +167,7 @@ public final class Recover extends ReportingCommand {
             Wiring wiring = wire(ops, subject, givenNodes.orElse(file), databases);
             RecoveryRun recovery = new RecoveryRun(request(), plan.named(), wiring);
             Dialogue dialogue = new Dialogue(ops, recovery, stores, showsTable());
-            shown = Optional.of(dialogue);
+            view = Optional.of(dialogue);
             Outcome outcome = dialogue.runOrExplain(plan);
             if (dialogue.wasDeclined()) {
                 databases.keepNothing();
@@ -247,12 +247,12 @@ public final class Recover extends ReportingCommand {
 
     @Override
     protected void fill(ObjectNode json) {
-        shown.ifPresent(dialogue -> dialogue.fill(json));
+        view.ifPresent(dialogue -> dialogue.fill(json));
     }
 
     @Override
     protected void table(PrintWriter out) {
-        shown.ifPresentOrElse(dialogue -> dialogue.printTable(out), () -> super.table(out));
+        view.ifPresentOrElse(dialogue -> dialogue.printTable(out), () -> super.table(out));
     }
 
     static final class InstanceId extends TextForm {

@@ -278,7 +278,8 @@ public class RepositoryTest {
     @ParameterizedTest
     @CsvSource({
         "SnapshotAll, 220", "VerifyQuorumVolumes, 220", "FixTags, 220", "RestoreVolume, 280",
-        "PruneSnapshots, 300", "VerifySnapshots, 300", "CopySnapshots, 300", "Scheduled, 300"})
+        "PruneSnapshots, 300", "VerifySnapshots, 300", "CopySnapshots, 300", "Scheduled, 300",
+        "InspectSnapshot, 300", "Recover, 300"})
     void a_script_is_short_and_its_procedure_fits_on_a_screen(String script, int limit) {
         List<String> lines = read(ROOT.resolve("scripts/" + script + ".java")).lines().toList();
         assertTrue(lines.size() <= limit, lines.size() + " lines");
@@ -289,7 +290,8 @@ public class RepositoryTest {
 
     @ParameterizedTest
     @ValueSource(classes = {SnapshotAll.class, VerifyQuorumVolumes.class, FixTags.class, RestoreVolume.class,
-        PruneSnapshots.class, VerifySnapshots.class, CopySnapshots.class, Scheduled.class})
+        PruneSnapshots.class, VerifySnapshots.class, CopySnapshots.class, Scheduled.class,
+        InspectSnapshot.class, Recover.class})
     void a_script_has_no_mutable_field_but_its_options_and_its_view(Class<?> script) {
         assertEquals(List.of(), Stream.of(script.getDeclaredFields())
                 .filter(field -> !Modifier.isFinal(field.getModifiers()))

@@ -15,6 +15,7 @@ import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberUrls;
 
 import support.Await;
+import support.Processes;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -169,6 +170,36 @@ public final class LocalEtcd implements AutoCloseable {
         other.client.addMember(url);
         Files.copy(other.volume.resolve("state"), member.volume.resolve("state"));
         return true;
+    }
+
+    /** As the Kubernetes documentation describes it, with the same token and so the same ids. */
+    public void restoreInPlace(LocalMember source) throws Exception {
+        Path saved = Files.createTempFile(folder, "saved", ".db");
+        assertEquals(0, source.shell("etcdctl snapshot save '" + saved + "'").code());
+        hasOtherMembers = false;
+        for (LocalMember member : members) {
+            member.kill();
+        }
+        for (LocalMember member : members) {
+            Files.write(
+                    member.volume.resolve("state"),
+                    state(new ManagerState(FIRST_TOKEN, program.version())));
+            String script =
+                    """
+                    rm -rf "$VOLUME/data" && "$(restore_program %s)" snapshot restore '%s' \
+                        --name %s --initial-advertise-peer-urls %s --initial-cluster %s \
+                        --initial-cluster-token %s --data-dir "$VOLUME/data/%<s"
+                    """
+                            .formatted(
+                                    program.version(),
+                                    saved,
+                                    member.urls.name(),
+                                    LocalMember.local(member.urls.peer()),
+                                    initialCluster(member),
+                                    FIRST_TOKEN);
+            Processes.Ended ended = member.shell(script);
+            assertEquals(0, ended.code(), ended.err());
+        }
     }
 
     /** The files of an S3 backup. */

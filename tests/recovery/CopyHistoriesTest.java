@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import nodes.ControlPlane;
 import nodes.EtcdData;
 
 import org.junit.jupiter.api.Tag;
@@ -13,12 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import practice.World;
+import practice.Fault;
+import practice.Worlds;
 
 import support.Harness;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Copies whose Raft index or name says the opposite of their keys, after an act by hand. */
 @Tag("ci")
@@ -78,6 +79,45 @@ class CopyHistoriesTest extends ModelFixture {
     }
 
     @Test
+    void a_backup_from_before_a_restore_by_hand_is_named_and_not_offered() {
+        start(ONLY_A, "MISSING", "NEWER");
+        change("a", data -> restoredByHand("a", 20));
+        Harness.Ran plan = outage.recover();
+        assertTrue(plan.warnings().contains("HISTORIES_DIFFER"), plan.shown());
+        assertFalse(plan.shown().contains("--to "), plan.shown());
+        assertKeepsLateKeysAndNames(ModelOutage.timeOf(5) + "-000001");
+    }
+
+    @Test
+    void restore_volume_does_not_start_a_survivor_with_snapshots_from_before_a_restore_by_hand() {
+        start(ONLY_A, "NEWER", "MISSING");
+        change("a", data -> restoredByHand("a", 20));
+        Instant now = outage.account.cloud().clock().now();
+        Stream.of(Worlds.set("saved", outage.account.now(), now))
+                .forEach(outage.account.cloud()::put);
+        Harness.Ran ran =
+                Harness.in(outage.account.cloud())
+                        .with(outage.variables)
+                        .restore("--set", "night-1", "--etcd", "main", "--inspect", "--yes");
+        assertTrue(ran.mustEnd("refused", 20).errors().contains("MEMBERS_MIXED"), ran.shown());
+        assertEquals(List.of(), outage.account.made());
+    }
+
+    @Test
+    void a_snapshot_that_began_while_the_backup_was_streamed_is_not_taken_for_older() {
+        start("NO_VOLUME NO_VOLUME NO_VOLUME", "NEWER", "MISSING");
+        backUp(outage.data("main", "", 3), ModelOutage.timeOf(4).plusSeconds(90));
+        outage.variables.put("AWS_MAX_ATTEMPTS", "1");
+        outage.account
+                .cloud()
+                .fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.SERVER_ERROR));
+        Harness.Ran plan = outage.recover();
+        assertTrue(
+                plan.texts("excluded_copies", "name").contains(RecoverFixture.main("b")),
+                plan.shown());
+    }
+
+    @Test
     void a_survivor_whose_files_cannot_be_tried_is_read_before_it_is_discarded() {
         start(ONLY_A, "NEWER", "MISSING");
         change("a", data -> restoredByHand("a", 20));
@@ -98,21 +138,15 @@ class CopyHistoriesTest extends ModelFixture {
         assertFalse(screen.contains("that the surviving data lacks"), screen);
     }
 
-    private String export(int keys, Instant at, int number) {
-        String name = "0-kept-" + at + "-" + number;
-        for (World.StoredObject file : ControlPlane.backup(outage.data("main", "", keys), at)) {
-            String key = file.key().replace(at + "-000001", name);
-            outage.account.cloud().put(new World.StoredObject(file.bucket(), key, file.text(), at));
-        }
-        return name;
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void exports_of_a_stale_member_do_not_hide_the_newest_backup(int exports) {
         start("BEHIND NO_VOLUME NO_VOLUME", "MISSING", "NEWER");
         for (int n = 0; n < exports; n++) {
-            export(Combination.BEHIND, ModelOutage.timeOf(10), 950_000 + n);
+            export(
+                    outage.data("main", "", Combination.BEHIND),
+                    ModelOutage.timeOf(10),
+                    950_000 + n);
         }
         assertRecovers(5);
     }
@@ -120,15 +154,15 @@ class CopyHistoriesTest extends ModelFixture {
     @Test
     void an_export_of_a_member_that_is_gone_is_used_if_it_is_ahead() {
         start("BEHIND NO_VOLUME NO_VOLUME", "MISSING", "NEWER");
-        export(Combination.ALL, ModelOutage.timeOf(9), 950_000);
-        export(Combination.BEHIND, ModelOutage.timeOf(10), 950_000);
+        export(outage.data("main", "", Combination.ALL), ModelOutage.timeOf(9), 950_000);
+        export(outage.data("main", "", Combination.BEHIND), ModelOutage.timeOf(10), 950_000);
         assertRecovers(Combination.ALL);
     }
 
     @Test
     void the_list_of_recovery_points_has_the_newest_backup_next_to_a_later_export() {
         start(ONLY_A, "MISSING", "NEWER");
-        String export = export(1, ModelOutage.timeOf(10), 950_000);
+        String export = export(outage.data("main", "", 1), ModelOutage.timeOf(10), 950_000);
         List<String> names =
                 Harness.in(outage.account.cloud())
                         .with(outage.variables)

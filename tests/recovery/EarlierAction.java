@@ -23,6 +23,8 @@ enum EarlierAction {
     COMPACT,
     /** Into another folder of the same volume. */
     MOVE_FILES,
+    /** etcdctl snapshot restore of the member's data, in place on all members. */
+    RESTORE,
     /** Not an action, but a state of any outage. */
     NOSPACE;
 
@@ -47,6 +49,12 @@ enum EarlierAction {
                                 + " $(grep -abo /registry/pods $wal | tail -n 20 | head -n 1 |"
                                 + " cut -d : -f 1 | grep . || echo 0) $wal; done");
                 ledger.lostWal(member);
+            }
+            case RESTORE -> {
+                if (member.serves()) {
+                    ledger.restoredFrom(member);
+                    etcd.restoreInPlace(member);
+                }
             }
             case FORCE_NEW_CLUSTER -> member.forceNewCluster();
             default -> {

@@ -51,7 +51,9 @@ class EarlierActionsInModelTest extends ModelFixture {
         NOSPACE,
         /** A member's volume is in the Recycle Bin, and kops has created a blank one. */
         BLANK_BESIDE_DELETED,
-        FILES_MOVED_ASIDE
+        FILES_MOVED_ASIDE,
+        /** Of a stale member, under a later name than the newest backup. */
+        EXPORT
     }
 
     private static final Instant CREATED = ModelOutage.BEGUN.minus(Duration.ofDays(700));
@@ -116,6 +118,11 @@ class EarlierActionsInModelTest extends ModelFixture {
                 World.Volume old = Worlds.named(faults.world()).volume(RecoverFixture.main("a"));
                 outage.account.cloud().recycle(old.detached(), ModelOutage.timeOf(10));
                 outage.volumes.recycled.add(old.id());
+            }
+            case EXPORT -> {
+                if (faults.savableKeys() > 0) {
+                    export(outage.data("main", "", 1), ModelOutage.timeOf(11), 950_000);
+                }
             }
             case FILES_MOVED_ASIDE -> {
                 EtcdData all = outage.data("main", "a", Combination.ALL);

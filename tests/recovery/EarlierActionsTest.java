@@ -3,6 +3,7 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import node.EtcdClient;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import practice.World;
 import practice.Worlds;
 
 import support.Await;
@@ -155,6 +157,51 @@ class EarlierActionsTest extends LocalEtcdFixture {
         assertFalse(asked.err().contains("Reading vol-"), "no database is copied");
         session.follow("--to", RecoverFixture.main("a")).mustEnd("done", 0);
         assertEquals(onlyInWal, ledger.servedBy(member("c")));
+    }
+
+    @Tag("ci")
+    @Test
+    void the_survivor_of_a_restore_with_etcdctl_outranks_the_backup_from_before() throws Exception {
+        begin(ofOldestEtcd(THREE));
+        act(EarlierAction.RESTORE, "a");
+        member("a").kill();
+        member("b").stop();
+        member("c").stop();
+        List<Mishap> databases =
+                Stream.of("b", "c")
+                        .map(
+                                name ->
+                                        new Mishap(
+                                                "main",
+                                                name,
+                                                Mishap.Kind.GARBLE,
+                                                "data/*/member/snap/db",
+                                                0,
+                                                16384,
+                                                1))
+                        .toList();
+        damage(new DamageSeed(0, THREE, List.of("main"), true, true, databases));
+        assertTrue(session.run().warnings().contains("HISTORIES_DIFFER"), session.toString());
+        assertEquals("recovered with every write", recoverAndJudge());
+    }
+
+    /** etcd 3.4 answers the call for a backup without a quorum. */
+    @Tag("ci")
+    @Test
+    void the_backups_of_a_lone_stale_member_do_not_hide_the_last_one_of_the_quorum()
+            throws Exception {
+        begin(ofOldestEtcd(THREE));
+        assumeTrue(programOf(ofOldestEtcd(THREE)).minor().equals("3.4"), "etcd 3.4 is missing");
+        World.StoredObject[] stale = etcd.backup(ModelOutage.timeOf(11));
+        act(EarlierAction.STOP, "c");
+        Stream.of(etcd.backup(ModelOutage.timeOf(10))).forEach(account.cloud()::put);
+        Stream.of(stale).forEach(account.cloud()::put);
+        for (String name : List.of("a", "b")) {
+            member(name).stop();
+            assertEquals(0, member(name).shell("rm -r \"$VOLUME\"/*").code());
+        }
+        damage(ofOldestEtcd(THREE));
+        assertEquals("recovered with every write", recoverAndJudge());
     }
 
     /** From 3.6 on, etcd repeats a request at its start, until a cut WAL has caught up. */

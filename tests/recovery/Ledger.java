@@ -82,6 +82,13 @@ final class Ledger {
                 .filter(any -> !moved.isEmpty());
     }
 
+    /** Every member gets this one's data, and a WAL that no longer continues the backup. */
+    void restoredFrom(LocalMember source) throws IOException {
+        Set<String> writes = servedBy(source);
+        held.replaceAll((member, before) -> writes);
+        withoutWal.addAll(held.keySet());
+    }
+
     void lostWal(LocalMember member) {
         withoutWal.add(member.name);
     }

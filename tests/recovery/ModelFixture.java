@@ -9,6 +9,8 @@ import nodes.EtcdData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
+import practice.World;
+
 import support.Harness;
 import support.RestoreFixture;
 
@@ -40,6 +42,16 @@ abstract class ModelFixture {
 
     void backUp(EtcdData data, Instant at) {
         Stream.of(ControlPlane.backup(data, at)).forEach(outage.account.cloud()::put);
+    }
+
+    /** Stores it as inspect-snapshot --export would, and returns its name. */
+    String export(EtcdData data, Instant at, int number) {
+        String name = "0-kept-" + at + "-" + number;
+        for (World.StoredObject file : ControlPlane.backup(data, at)) {
+            String key = file.key().replace(at + "-000001", name);
+            outage.account.cloud().put(new World.StoredObject(file.bucket(), key, file.text(), at));
+        }
+        return name;
     }
 
     String[] confirming(String... options) {

@@ -131,6 +131,14 @@ public final class Audit {
         if (!proofs.isOfKeptHistory(reading)) {
             return warnings.ofOtherHistory(reading);
         }
+        boolean isOnlyOfOtherHistory =
+                kept.source()
+                        .filter(reading::hasOtherHistoryThan)
+                        .filter(source -> source.hasHigherRevisionThan(reading))
+                        .isPresent();
+        if (isOnlyOfOtherHistory) {
+            return warnings.unordered(reading);
+        }
         if (proofs.isAhead(reading)) {
             return warnings.ahead(reading, proofs.isAbandoned(reading));
         }

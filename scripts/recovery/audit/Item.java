@@ -2,6 +2,8 @@ package scripts.recovery.audit;
 
 import scripts.recovery.state.DataCopy;
 
+import store.BackupStore;
+
 import java.time.Instant;
 
 /**
@@ -32,11 +34,17 @@ public record Item(Type type, String name, String member, String volume, Instant
         return is(Type.DELETED_VOLUME) || is(Type.DELETED_SNAPSHOT);
     }
 
-    /** Whether both are S3 backups, or snapshots of one volume. */
+    /** Whether both are snapshots of one volume, or backups that etcd-manager took in turn. */
     boolean isInSeriesWith(Item other) {
-        boolean isPeriodic = is(Type.SNAPSHOT) || is(Type.S3_BACKUP);
-        boolean isOfSameType =
-                other.is(type) || is(Type.SNAPSHOT) && other.is(Type.DELETED_SNAPSHOT);
-        return isPeriodic && isOfSameType && volume.equals(other.volume);
+        if (is(Type.S3_BACKUP)) {
+            return isPeriodicBackup() && other.isPeriodicBackup();
+        }
+        boolean areSnapshots =
+                is(Type.SNAPSHOT) && (other.is(Type.SNAPSHOT) || other.is(Type.DELETED_SNAPSHOT));
+        return areSnapshots && volume.equals(other.volume);
+    }
+
+    boolean isPeriodicBackup() {
+        return is(Type.S3_BACKUP) && BackupStore.isPeriodic(name);
     }
 }

@@ -45,6 +45,16 @@ record Warnings(Inventory inventory, Kept kept) {
         return ListedCopy.of(etcd(), copy.name(), ListedCopy.Standing.AHEAD, warning);
     }
 
+    /** Its revision is lower, so it is no alternative to offer. */
+    ListedCopy unordered(DataCopy copy) {
+        String summary =
+                "The %s has another history than the kept data, as after a restore by hand."
+                        .formatted(copy.description());
+        String hint = "Its revision is lower, but it may have writes that the restore gave up.";
+        Problem warning = Problem.warning(ProblemCode.HISTORIES_DIFFER, copy.name(), summary, hint);
+        return ListedCopy.unread(etcd(), copy.name(), warning);
+    }
+
     /** For a copy that was read in part, or that has nothing to be compared with yet. */
     ListedCopy uncompared(Item item, DataCopy copy) {
         String question = "It is unknown whether the " + copy.description() + " has later writes. ";

@@ -304,7 +304,11 @@ public record RecoveryPlan(
                 .filter(strategy::comparesCopies)
                 .findFirst()
                 .flatMap(now::store)
-                .flatMap(BackupStore::newest);
+                .flatMap(
+                        store ->
+                                store.without(name -> !strategy.copies().isAhead(name))
+                                        .newest()
+                                        .or(store::newest));
     }
 
     /** With the launch time, a confirmation does not apply to the node's next boot. */
