@@ -1,11 +1,22 @@
 package cluster;
 
+import java.util.OptionalLong;
+
 /**
  * Whether one copy of an etcd cluster has every write of another. Both must have the same ids.
  *
  * <p>The ids do not prove a common history: {@code etcdctl snapshot restore} with the same token
  * keeps them and restarts the Raft index, and a restore of volumes reuses the indexes. So a copy
  * includes another only if the revision, the index and the term all fit one history.
+ *
+ * <p>Two histories can still have the numbers of one, and then the answer may be wrong:
+ *
+ * <ul>
+ *   <li>Only the WAL of one copy was read, so that its revision is unknown.
+ *   <li>Both began with a restore, at revisions that are close to each other.
+ *   <li>The restored one has had more entries without a write than it had revisions at its start.
+ *   <li>One has entries that its leader never committed, and is an export.
+ * </ul>
  */
 public enum CopyOrder {
     /** Also if both have the same writes. */
@@ -37,10 +48,26 @@ public enum CopyOrder {
         if (order != CANNOT_TELL) {
             return order == IS_INCLUDED;
         }
+        boolean isAnyDamaged = one.hasDamagedWal() || other.hasDamagedWal();
+        boolean lacksRevision = one.revision().isEmpty() || other.revision().isEmpty();
+        boolean goesByCommit = isAnyDamaged || lacksRevision;
+        if (goesByCommit && !historiesDiffer(one, other)) {
+            return one.commit() > other.commit();
+        }
         if (one.hasHigherRevisionThan(other) || other.hasHigherRevisionThan(one)) {
             return one.hasHigherRevisionThan(other);
         }
         return one.end().isAfter(other.end());
+    }
+
+    /** How many of the other's entries it lacks at least. Empty if the histories differ. */
+    public static OptionalLong entriesBehind(Position one, Position other) {
+        if (historiesDiffer(one, other)) {
+            return OptionalLong.empty();
+        }
+        long entries = other.index() - addedEntries(other) - one.index();
+        long writes = other.revision().orElse(0) - one.highestRevision().orElse(Long.MAX_VALUE);
+        return OptionalLong.of(Math.max(0, Math.max(entries, writes)));
     }
 
     public static boolean historiesDiffer(Position one, Position other) {
@@ -91,8 +118,19 @@ public enum CopyOrder {
     /** Within one history, either the revision or the Raft log can show it. */
     private static boolean reaches(Position one, Position other) {
         long needed = other.highestRevision().orElse(Long.MAX_VALUE);
-        RaftPosition end = new RaftPosition(one.end().term(), one.index() - addedEntries(one));
-        return one.revision().orElse(0) >= needed || !other.end().isAfter(end);
+        return one.revision().orElse(0) >= needed || !other.end().isAfter(provenEnd(one, other));
+    }
+
+    /**
+     * A later leader may have replaced the entries after the commit. Only the other's term can rule
+     * that out, and they are not replayed from a damaged WAL.
+     */
+    private static RaftPosition provenEnd(Position one, Position other) {
+        if (other.end().term() == 0 || one.hasDamagedWal()) {
+            long commit = Math.min(one.commit(), one.index());
+            return RaftPosition.withUnknownTerm(commit - addedEntries(one));
+        }
+        return new RaftPosition(one.end().term(), one.index() - addedEntries(one));
     }
 
     /** At this index or earlier, it had its known revision. */

@@ -13,13 +13,15 @@ import java.util.OptionalLong;
  */
 public record Position(
         RaftPosition end, long commit, OptionalLong revision, OptionalLong applied, Sign sign) {
-    /** What is known about the origin of its Raft log. */
+    /** What is known about its Raft log. */
     public enum Sign {
         NONE,
         /** The WAL begins with a restore. */
         RESTORED,
         /** An etcd has replayed the WAL for an export, and has added a term and a few entries. */
-        EXPORTED
+        EXPORTED,
+        /** Only the entries up to the commit can be used. */
+        DAMAGED
     }
 
     /** For a copy whose database was not read. */
@@ -47,6 +49,10 @@ public record Position(
     public Position asExport() {
         RaftPosition withoutTerm = RaftPosition.withUnknownTerm(index());
         return new Position(withoutTerm, commit, revision, applied, Sign.EXPORTED);
+    }
+
+    boolean hasDamagedWal() {
+        return sign == Sign.DAMAGED;
     }
 
     public long index() {

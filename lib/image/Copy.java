@@ -38,13 +38,20 @@ public record Copy(
         return !database.isEmpty();
     }
 
-    /** A database can be ahead of its WAL, if that is damaged or was copied while etcd wrote. */
+    /**
+     * A database can be ahead of its WAL, if that is damaged or was copied while etcd wrote.
+     * Without a database, this says only how far the WAL goes.
+     */
     public Position position() {
-        Position position =
-                data.lastIndex() >= applied
-                        ? new Position(data.end(), data.commit(), OptionalLong.empty())
-                        : Position.committed(RaftPosition.withUnknownTerm(applied));
-        return hasDatabase() ? position.with(revision, applied) : position;
+        if (!hasDatabase()) {
+            return new Position(data.end(), data.commit(), OptionalLong.empty());
+        }
+        return new Position(
+                data.lastIndex() >= applied ? data.end() : RaftPosition.withUnknownTerm(applied),
+                Math.max(data.commit(), applied),
+                OptionalLong.of(revision),
+                OptionalLong.of(applied),
+                data.canStart() ? Position.Sign.NONE : Position.Sign.DAMAGED);
     }
 
     /** How many entries of the log the database lacks; empty where the log cannot be read. */

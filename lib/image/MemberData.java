@@ -194,6 +194,10 @@ final class MemberData {
                             .flatMap(this::received)
                             .filter(other -> other.revision > served.revision);
         }
+        if (hasGapAfterDatabase()) {
+            String why = "the WAL lacks entries up to " + read.get().unbrokenAfter();
+            findings.add(new Finding(Kind.DAMAGED, why + ", which the database needs"));
+        }
         long needed = Math.max(written - IN_FLIGHT, snapshot);
         if (log.isPresent() && log.get().lastIndex() < needed) {
             findings.add(
@@ -205,6 +209,11 @@ final class MemberData {
                                     + Math.max(written, snapshot)
                                     + ": part of the WAL is lost"));
         }
+    }
+
+    private boolean hasGapAfterDatabase() {
+        return !served.file.isEmpty()
+                && read.filter(wal -> wal.unbrokenAfter() > served.applied).isPresent();
     }
 
     /** The entry at which etcd begins. */
@@ -288,7 +297,8 @@ final class MemberData {
                         .orElse(""),
                 peers,
                 read.map(Log::term).orElse(0L),
-                read.map(Log::commit).orElse(0L),
+                // No entry after a gap can be applied.
+                hasGapAfterDatabase() ? served.applied : read.map(Log::commit).orElse(0L),
                 read.map(Log::lastTerm).orElse(0L),
                 read.map(Log::lastIndex).orElse(0L),
                 snapshot,

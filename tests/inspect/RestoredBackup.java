@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -74,7 +75,7 @@ final class RestoredBackup implements AutoCloseable {
     }
 
     /** etcd-manager takes etcdctl until 3.5, and etcdutl since (pkg/etcd/etcdprocess.go). */
-    private static Path tool(EtcdProgram binary) throws IOException {
+    static Path tool(EtcdProgram binary) throws IOException {
         String minor = binary.version().substring(0, binary.version().lastIndexOf('.'));
         for (String folder : System.getenv("PATH").split(":")) {
             if (!Files.isDirectory(Path.of(folder))) {
@@ -108,6 +109,10 @@ final class RestoredBackup implements AutoCloseable {
 
     long revision() throws IOException {
         return client.status().revision();
+    }
+
+    List<String> keys(String prefix) throws IOException {
+        return client.keys(prefix);
     }
 
     /** Every key with its value. */

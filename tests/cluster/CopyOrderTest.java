@@ -1,0 +1,51 @@
+package cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.OptionalLong;
+
+/** The rules, one by one. {@code inspect.CopyOrderKeysTest} checks them against a real etcd. */
+class CopyOrderTest {
+    /**
+     * Parses "TERM INDEX COMMIT REVISION APPLIED SIGN". The revision 0 means an unread database.
+     */
+    private static Position position(String text) {
+        String[] words = text.split(" +");
+        RaftPosition end = new RaftPosition(Long.parseLong(words[0]), Long.parseLong(words[1]));
+        Position.Sign sign =
+                words.length > 5 ? Position.Sign.valueOf(words[5]) : Position.Sign.NONE;
+        OptionalLong unread = OptionalLong.empty();
+        Position wal = new Position(end, Long.parseLong(words[2]), unread, unread, sign);
+        long revision = Long.parseLong(words[3]);
+        return revision == 0 ? wal : wal.with(revision, Long.parseLong(words[4]));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a longer WAL                | 2 200 199 90 100          | 2 150 150 140 150         | INCLUDES    | true
+            a shorter WAL               | 2 150 150 140 150         | 2 200 199 90 100          | IS_INCLUDED | false
+            the same writes             | 2 100 100 90 100          | 2 105 105 90 105          | INCLUDES    | false
+            a later term                | 3 104 104 92 104          | 2 110 100 90 100          | INCLUDES    | true
+            a deposed leader, no term   | 0 104 104 92 104          | 2 110 100 90 100          | CANNOT_TELL | true
+            a database ahead of its WAL | 0 200 200 190 200 DAMAGED | 2 170 169 160 170         | INCLUDES    | true
+            a gap in the WAL            | 2 150 149 80 90           | 2 200 100 90 100 DAMAGED  | CANNOT_TELL | true
+            the entries of an export    | 0 104 104 92 104 EXPORTED | 2 103 102 90 100          | CANNOT_TELL | true
+            a restore of the last state | 2 19 19 12010 19          | 2 12027 12027 12000 12027 | CANNOT_TELL | true
+            a restore of an older state | 2 19 19 5010 19           | 2 12027 12027 12000 12027 | CANNOT_TELL | false
+            a restore that a WAL shows  | 2 19 19 0 0 RESTORED      | 2 12027 12027 12000 12027 | CANNOT_TELL | false
+            a second restore            | 2 19 19 9010 19           | 2 5000 5000 9100 5000     | CANNOT_TELL | false
+            one restored history        | 2 19 19 9010 19           | 2 5000 5000 13900 5000    | IS_INCLUDED | false
+            a commit that is missing    | 3 104 104 92 104          | 2 110 110 98 110          | CANNOT_TELL | false
+            """)
+    void the_revision_the_index_and_the_term_decide_together(
+            String name, String one, String other, CopyOrder order, boolean isPreferred) {
+        assertEquals(order, CopyOrder.of(position(one), position(other)));
+        assertEquals(isPreferred, CopyOrder.isPreferred(position(one), position(other)));
+    }
+}
