@@ -27,8 +27,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 
 /**
  * A backup in the form of etcd-manager (v3.0.20260707, docs/backupstructure.md and
@@ -94,6 +94,7 @@ public final class Backup {
      * @param store where it lies, as etcd-manager-ctl takes it
      * @param revision of the key-value store in the backup
      * @param copied how much of the log it holds
+     * @param newerBackup a backup in S3 with a higher revision
      */
     record Exported(
             FoundCopy from,
@@ -102,26 +103,29 @@ public final class Backup {
             String store,
             long revision,
             CopiedData copied,
-            long bytes) {
+            long bytes,
+            Optional<FoundCopy> newerBackup) {
 
         /**
          * Makes a backup of etcd-manager from the data of a member.
          *
          * @param parent gets a folder with the backup, which only its owner may enter
          * @param store that the backup is for, as etcd-manager-ctl takes it
-         * @param name of the backup, for data that was read as a whole or not
+         * @param taken the names in that store
          */
         static Exported make(
                 Copier copier,
                 ExportChoice.Chosen from,
                 PrivateFolder parent,
                 String store,
-                Function<Boolean, String> name)
+                Collection<String> taken)
                 throws IOException {
             FoundCopy copy = from.copy();
             return copier.copy(
-                    from,
-                    copied -> {
+                    copy,
+                    read -> {
+                        CopiedData copied = read.without(from.omissions());
+                        long revision = DatabaseFile.of(copied.database()).revision();
                         Path files = Files.createDirectory(parent.path().resolve(copy.etcd()));
                         Path data = files.resolve(BackupFiles.DATA);
                         PackedDatabase.pack(copied.database(), data);
@@ -132,12 +136,17 @@ public final class Backup {
                         return new Exported(
                                 copy,
                                 files,
-                                name.apply(copied.isWhole()),
+                                Backup.name(copy.writtenAt(), taken, copied.isWhole()),
                                 store,
-                                DatabaseFile.of(copied.database()).revision(),
+                                revision,
                                 copied,
-                                Files.size(data));
+                                Files.size(data),
+                                from.newerBackup(revision));
                     });
+        }
+
+        String url() {
+            return store + "/" + name;
         }
 
         boolean isWhole() {
@@ -185,9 +194,7 @@ public final class Backup {
                     + " from "
                     + from.place()
                     + "  ->  "
-                    + store
-                    + "/"
-                    + name;
+                    + url();
         }
     }
 }

@@ -6,24 +6,24 @@ import image.DatabaseFile;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The data of a copy on this machine, with as much of its log as could be read.
  *
  * @param database in a folder that only its owner may enter; it goes away after the data was used
- * @param missing how many entries of the log the database lacks; empty where nobody knows
  * @param readBy the etcd that read the log; empty where none did
- * @param why something is missing
- * @param remedy what would bring it
  */
-record CopiedData(
-        Path database, OptionalLong missing, Optional<String> readBy, String why, String remedy) {
+record CopiedData(Path database, Optional<String> readBy, List<Omission> omissions) {
 
     static CopiedData whole(Path database) {
-        return new CopiedData(database, OptionalLong.of(0), Optional.empty(), "", "");
+        return new CopiedData(database, Optional.empty(), List.of());
     }
 
     /**
@@ -33,28 +33,51 @@ record CopiedData(
      */
     String keys(Map<String, Long> into) throws IOException {
         into.putAll(DatabaseFile.keys(database));
-        if (why.isEmpty() || missing.isEmpty()) {
-            return why;
+        if (isWhole() || missing().isEmpty()) {
+            return why();
         }
-        return Plural.of(missing.getAsLong(), "entry") + " of its WAL, because " + why;
-    }
-
-    CopiedData withUnknownLoss(String because) {
-        return new CopiedData(database, OptionalLong.empty(), readBy, because, "");
+        return Plural.of(missing().getAsLong(), "entry") + " of its WAL, because " + why();
     }
 
     boolean isWhole() {
-        return missing.isPresent() && missing.getAsLong() == 0;
+        return omissions.isEmpty();
+    }
+
+    /** How many entries the database lacks; empty if that is unknown. */
+    OptionalLong missing() {
+        if (omissions.stream().anyMatch(omission -> omission.entries().isEmpty())) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(
+                omissions.stream().mapToLong(omission -> omission.entries().getAsLong()).sum());
+    }
+
+    String why() {
+        return joined(Omission::why);
+    }
+
+    String remedy() {
+        return joined(Omission::remedy);
+    }
+
+    private String joined(Function<Omission, String> text) {
+        return omissions.stream()
+                .map(text)
+                .filter(part -> !part.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 
     CopiedData readBy(String etcd) {
-        return new CopiedData(database, missing, Optional.of(etcd), why, remedy);
+        return new CopiedData(database, Optional.of(etcd), omissions);
     }
 
-    /** The same, with more entries that are missing. */
-    CopiedData without(long entries, String because, String help) {
-        OptionalLong all =
-                missing.isEmpty() ? missing : OptionalLong.of(missing.getAsLong() + entries);
-        return new CopiedData(database, all, readBy, because, help);
+    CopiedData without(Omission more) {
+        return without(List.of(more));
+    }
+
+    CopiedData without(List<Omission> more) {
+        return new CopiedData(
+                database, readBy, Stream.concat(more.stream(), omissions.stream()).toList());
     }
 }

@@ -18,15 +18,13 @@ import image.EtcdVersion;
 import image.Flaw;
 import image.Revisions;
 
-import scripts.export.ExportChoice.Chosen;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -44,15 +42,10 @@ public record Copier(Workplace here, Supplier<Connection> connection, Set<String
     }
 
     <T> T copy(FoundCopy from, Use<T> use) throws IOException {
-        return copy(new Chosen(from, 0), use);
-    }
-
-    <T> T copy(Chosen from, Use<T> use) throws IOException {
         try (PrivateFolder folder = PrivateFolder.in(here.folder())) {
-            if (from.copy().isBackup()) {
+            if (from.isBackup()) {
                 return use.of(
-                        CopiedData.whole(
-                                open(from.copy().in().resource(), folder.path()).database()));
+                        CopiedData.whole(open(from.in().resource(), folder.path()).database()));
             }
             return use.of(member(from, folder.path()));
         }
@@ -72,31 +65,18 @@ public record Copier(Workplace here, Supplier<Connection> connection, Set<String
         return opened;
     }
 
-    private CopiedData member(Chosen from, Path folder) throws IOException {
-        FoundCopy copy = from.copy();
+    private CopiedData member(FoundCopy copy, Path folder) throws IOException {
         MemberFiles.extract(here.volumes(), copy.in(), copy.copy(), folder);
         JoinedData joined = JoinedData.of(folder, copy.copy());
         here.say().accept("Read the data of " + copy.place());
         CopiedData data = CopiedData.whole(MemberFiles.database(folder));
         if (copy.copy().entriesAfterDatabase().isEmpty()) {
-            data = data.withUnknownLoss("its WAL cannot be read");
+            data = data.without(Omission.unknown("its WAL cannot be read", ""));
         } else if (!joined.isWholeAtCrash()) {
-            data = data.withUnknownLoss("the WAL is damaged after entry " + joined.lastIndex());
-        } else if (from.behind() > 0) {
-            data =
-                    data.without(
-                            from.behind(),
-                            "the member with the newest WAL has no readable database",
-                            "");
+            String why = "the WAL is damaged after entry " + joined.lastIndex();
+            data = data.without(Omission.unknown(why, ""));
         }
         return joined.entries() == 0 ? data : replayed(data, joined, version(copy));
-    }
-
-    /** Whether a backup will have every entry of the WAL, as far as this can be told before. */
-    boolean isReadable(Chosen from) {
-        return from.copy().isBackup()
-                || from.copy().copy().entriesAfterDatabase().equals(OptionalLong.of(0))
-                || here.programs().have(version(from.copy()));
     }
 
     private static EtcdVersion version(FoundCopy copy) {
@@ -121,10 +101,10 @@ public record Copier(Workplace here, Supplier<Connection> connection, Set<String
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
         } catch (MissingEtcd none) {
-            return data.without(joined.entries(), none.getMessage(), none.remedy());
+            return data.without(Omission.of(joined.entries(), none.getMessage(), none.remedy()));
         } catch (IOException | Flaw failed) {
             Files.move(asItWas, data.database(), StandardCopyOption.REPLACE_EXISTING);
-            return data.without(joined.entries(), failed.getMessage(), "");
+            return data.without(Omission.of(joined.entries(), failed.getMessage(), ""));
         }
     }
 
@@ -132,15 +112,20 @@ public record Copier(Workplace here, Supplier<Connection> connection, Set<String
         Path folder = joined.folder();
         LocalCluster.Member member =
                 LocalCluster.Member.alone(etcd, folder.resolve(MemberFiles.DATA));
+        long served;
         try (LocalCluster local =
                 new LocalCluster(
                         folder, List.of(member), MemberFiles.size(folder), here.isStopped())) {
             local.start(member);
-            if (local.revision(member).isEmpty()) {
+            Optional<Long> revision = local.revision(member);
+            if (revision.isEmpty()) {
                 throw new IOException(local.whyUnresponsive(member));
             }
+            served = revision.get();
             local.shutDown(member);
         }
-        Revisions.verify(MemberFiles.database(folder));
+        if (Revisions.verify(MemberFiles.database(folder)).revision() < served) {
+            throw new IOException("etcd exited before it had saved revision " + served);
+        }
     }
 }

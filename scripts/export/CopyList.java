@@ -1,5 +1,8 @@
 package scripts.export;
 
+import cluster.CopyOrder;
+import cluster.Plural;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -8,6 +11,7 @@ import data.KubernetesObject;
 import image.Copy;
 import image.Flaw;
 import image.Inspected;
+import image.Member;
 
 import report.Report;
 
@@ -16,20 +20,37 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Shows the copies in the order of {@link FoundCopy#of}, and what each one lacks. */
 public final class CopyList {
     private final List<FoundCopy> copies;
+    private final List<Inspected> unread;
     private final Map<FoundCopy, Differences> names = new HashMap<>();
 
     public CopyList(List<Inspected> inspected) {
         copies = FoundCopy.of(inspected);
+        unread =
+                inspected.stream()
+                        .filter(in -> in.data().health() == Member.Health.UNREADABLE)
+                        .toList();
     }
 
     /** All copies, the newest of each cluster in front. */
     List<FoundCopy> copies() {
         return copies;
+    }
+
+    /** The snapshots whose contents are unknown, such as pending ones. */
+    List<Inspected> unread() {
+        return unread;
+    }
+
+    /** Empty if it has another history than the newest copy of its cluster. */
+    private OptionalLong behind(FoundCopy found) {
+        FoundCopy newest = copies.stream().filter(found::isOfSameCluster).findFirst().orElseThrow();
+        return CopyOrder.entriesBehind(found.position(), newest.position());
     }
 
     /** Compares the keys of each copy with those of the newest copy of the same cluster. */
@@ -65,6 +86,7 @@ public final class CopyList {
         ArrayNode list = json.putArray("copies");
         for (FoundCopy found : copies) {
             Copy copy = found.copy();
+            OptionalLong behind = behind(found);
             ObjectNode node = list.addObject();
             node.put("snapshot", found.isBackup() ? null : found.in().resource())
                     .put("backup", found.isBackup() ? found.in().resource() : null)
@@ -75,7 +97,7 @@ public final class CopyList {
                     .put("written_at", copy.writtenAt().map(Report::second).orElse(null))
                     .put("last_index", copy.data().lastIndex())
                     .put("revision", copy.hasDatabase() ? copy.revision() : null)
-                    .put("entries_behind", found.behind(copies));
+                    .put("entries_behind", behind.isPresent() ? behind.getAsLong() : null);
             if (names.containsKey(found)) {
                 names.get(found).fill(node);
             }
@@ -98,10 +120,12 @@ public final class CopyList {
             if (found.etcd().equals(before.etcd()) && !found.isOfSameCluster(before)) {
                 lines.add("      from a different cluster than the copy above");
             }
-            long behind = found.behind(copies);
-            if (behind > 0) {
-                String entries = behind == 1 ? " entry" : " entries";
-                lines.add("      " + behind + entries + " behind the newest WAL");
+            OptionalLong behind = behind(found);
+            if (behind.isEmpty()) {
+                lines.add("      from another history than the newest copy, as after a restore");
+            } else if (behind.getAsLong() > 0) {
+                String entries = Plural.of(behind.getAsLong(), "entry");
+                lines.add("      " + entries + " behind the newest WAL");
             }
             lines.addAll(names.containsKey(found) ? names.get(found).lines() : List.of());
             before = found;

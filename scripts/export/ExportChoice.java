@@ -12,27 +12,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What becomes a backup of each etcd cluster: the data on a volume with the newest log, or else the
- * backup that was named.
+ * What becomes a backup of each etcd cluster: the newest data on a volume, or else the backup that
+ * was named.
  *
  * @param newest by etcd cluster
  * @param unclear copies of several clusters that were made one after the other, if there is no
  *     telling which is wanted. A younger cluster may be empty, and only people know the story
- * @param newerBackups by etcd cluster, a backup of etcd-manager that holds more
  */
-record ExportChoice(
-        Map<String, Chosen> newest, List<FoundCopy> unclear, Map<String, FoundCopy> newerBackups) {
+record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
 
     /**
-     * @param behind how many entries of the newest log on any volume this copy lacks
+     * @param omissions what other copies may have in addition
+     * @param backups those of the same cluster in S3
      */
-    record Chosen(FoundCopy copy, long behind) {}
+    record Chosen(FoundCopy copy, List<Omission> omissions, List<FoundCopy> backups) {
+        /**
+         * The backup to restore instead of the export.
+         *
+         * @param revision of the export. Only a replay of the WAL shows it
+         */
+        Optional<FoundCopy> newerBackup(long revision) {
+            return backups.stream()
+                    .filter(backup -> backup.copy().revision() > revision)
+                    .filter(backup -> !copy.supersedes(backup))
+                    .findFirst();
+        }
+    }
 
     /**
-     * @param ranked the newest of each cluster in front
      * @param token of the folder that is wanted; null for any
      */
-    static ExportChoice of(List<FoundCopy> ranked, String token) {
+    static ExportChoice of(CopyList list, String token) {
+        List<FoundCopy> ranked = list.copies();
         List<FoundCopy> volumes = new ArrayList<>();
         Map<String, FoundCopy> clusters = new LinkedHashMap<>();
         boolean areAllBackups = ranked.stream().allMatch(FoundCopy::isBackup);
@@ -45,23 +56,28 @@ record ExportChoice(
         Map<String, Chosen> newest = new LinkedHashMap<>();
         for (FoundCopy copy : volumes) {
             if (copy.copy().hasDatabase()) {
-                newest.putIfAbsent(copy.etcd(), new Chosen(copy, copy.behind(volumes)));
+                newest.computeIfAbsent(copy.etcd(), etcd -> chosen(copy, volumes, list));
                 clusters.putIfAbsent(copy.etcd() + " " + copy.cluster(), copy);
             }
         }
         List<FoundCopy> unclear = new ArrayList<>();
-        Map<String, FoundCopy> newer = new LinkedHashMap<>();
         for (Chosen chosen : newest.values()) {
             String etcd = chosen.copy.etcd();
             List<FoundCopy> of =
                     clusters.values().stream().filter(copy -> copy.etcd().equals(etcd)).toList();
             unclear.addAll(of.size() > 1 ? of : List.of());
-            ranked.stream()
-                    .filter(other -> other.isInS3() && other.isNewerThan(chosen.copy))
-                    .findFirst()
-                    .ifPresent(backup -> newer.put(etcd, backup));
         }
-        return new ExportChoice(newest, unclear, newer);
+        return new ExportChoice(newest, unclear);
+    }
+
+    private static Chosen chosen(FoundCopy copy, List<FoundCopy> volumes, CopyList list) {
+        List<FoundCopy> backups =
+                list.copies().stream()
+                        .filter(other -> other.isInS3() && other.isOfSameCluster(copy))
+                        .toList();
+        List<FoundCopy> rivals = new ArrayList<>(volumes);
+        rivals.addAll(backups);
+        return new Chosen(copy, Omission.besides(copy, rivals, list.unread()), backups);
     }
 
     /** Why the chosen copies cannot be exported. */

@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,7 +212,7 @@ public final class Exporter {
 
     /** Makes a backup for each etcd cluster, or plans it. */
     public Outcome export(CopyList ranking) {
-        ExportChoice choice = ExportChoice.of(ranking.copies(), options.token);
+        ExportChoice choice = ExportChoice.of(ranking, options.token);
         List<Problem> refusals = choice.refusals(options.token);
         if (!refusals.isEmpty()) {
             List<String> lines = new ArrayList<>();
@@ -224,7 +225,6 @@ public final class Exporter {
                             lines.isEmpty() ? ops.commands().same(List.of()) : lines.get(0))
                     .leavingDecision();
         }
-        choice.newerBackups().forEach((etcd, backup) -> ops.report().add(newer(backup, choice)));
         try {
             return options.isToS3() ? toS3(choice) : toFolder(choice);
         } catch (Flaw damaged) { // a look does not read every page
@@ -256,15 +256,25 @@ public final class Exporter {
                 "df -h " + CommandWords.quoted(places));
     }
 
-    private Problem newer(FoundCopy backup, ExportChoice choice) {
-        FoundCopy copy = choice.newest().get(backup.etcd()).copy();
+    private Exported make(
+            Chosen chosen, PrivateFolder folder, String store, Collection<String> taken)
+            throws IOException {
+        Exported exported = Exported.make(copier(), chosen, folder, store, taken);
+        exported.newerBackup().ifPresent(backup -> ops.report().add(newer(backup, exported)));
+        if (!exported.isWhole()) {
+            ops.report().add(exported.behind());
+        }
+        return exported;
+    }
+
+    private Problem newer(FoundCopy backup, Exported exported) {
         String why =
                 "the backup is at revision "
                         + backup.copy().revision()
-                        + ", but the data in "
-                        + copy.place()
+                        + ", but the export of "
+                        + exported.from().place()
                         + " is at revision "
-                        + copy.copy().revision();
+                        + exported.revision();
         String url = backup.in().resource();
         return new Problem(
                 ProblemCode.BACKUP_NEWER.word(),
@@ -281,22 +291,15 @@ public final class Exporter {
                 Path store =
                         Path.of(options.where).resolve(copy.etcd()).toAbsolutePath().normalize();
                 Files.createDirectories(store, OWNER_ONLY);
-                Collection<String> taken = names(store);
-                Exported exported =
-                        Exported.make(
-                                copier(),
-                                chosen,
-                                folder,
-                                "file://" + store,
-                                isWhole -> Backup.name(copy.writtenAt(), taken, isWhole));
+                Exported exported = make(chosen, folder, "file://" + store, names(store));
                 String name = exported.name();
                 move(exported.files(), store.resolve(name));
                 ops.say("Wrote backup " + name + " to " + store);
                 told(exported);
                 String there = backupStoreUrl(copy.etcd()) + "/" + name;
-                if (choice.newerBackups().containsKey(copy.etcd())) {
+                if (exported.newerBackup().isPresent()) {
                     // The older one would give up the writes in between.
-                    ops.report().next(restore(choice.newerBackups().get(copy.etcd())));
+                    ops.report().next(restore(exported.newerBackup().get()));
                 } else {
                     String from = CommandWords.quoted(store.resolve(name).toString());
                     ops.report()
@@ -326,61 +329,48 @@ public final class Exporter {
         }
     }
 
+    /** The plan needs the data too, because a backup's name says whether it is whole. */
     private Outcome toS3(ExportChoice choice) throws IOException {
-        Map<String, String> urls = new TreeMap<>();
+        Map<String, String> stores = new TreeMap<>();
+        choice.newest().keySet().forEach(etcd -> stores.put(etcd, store(found.get(etcd), etcd)));
+        try (PrivateFolder folder = PrivateFolder.in(temporary())) {
+            Map<String, Exported> ready = new LinkedHashMap<>();
+            for (Chosen chosen : choice.newest().values()) {
+                String etcd = chosen.copy().etcd();
+                List<String> taken =
+                        found.containsKey(etcd) ? found.get(etcd).backups() : List.of();
+                ready.put(etcd, make(chosen, folder, stores.get(etcd), taken));
+            }
+            return upload(ready);
+        }
+    }
+
+    private Outcome upload(Map<String, Exported> ready) {
         List<PlannedChange> changes = new ArrayList<>();
-        Copier copier = copier();
-        for (Chosen chosen : choice.newest().values()) {
-            FoundCopy copy = chosen.copy();
-            BackupStore there = found.get(copy.etcd());
-            Collection<String> taken = there == null ? List.of() : there.backups();
-            String name = Backup.name(copy.writtenAt(), taken, copier.isReadable(chosen));
-            String url = store(there, copy.etcd()) + "/" + name;
-            urls.put(copy.etcd(), url);
-            changes.add(change(copy, url + "/" + BackupFiles.DATA));
-            changes.add(change(copy, url + "/" + BackupFiles.META));
+        for (Exported exported : ready.values()) {
+            changes.add(change(exported.from(), exported.url() + "/" + BackupFiles.DATA));
+            changes.add(change(exported.from(), exported.url() + "/" + BackupFiles.META));
         }
         Plan now = new Plan(changes);
         PlanExecution execution = new PlanExecution(ops.report(), now, changes, ops::say);
         options.plan.check(now, ops.commands().same(List.of()));
         if (!options.plan.isYes()) {
-            choice.newerBackups().values().forEach(b -> ops.report().next(restore(b)));
+            for (Exported exported : ready.values()) {
+                exported.newerBackup().map(this::restore).ifPresent(ops.report()::next);
+            }
             ops.report().next(ops.commands().same(PlanOptions.agreeingTo(now)));
             return Outcome.PLANNED;
         }
-        try (PrivateFolder folder = PrivateFolder.in(temporary())) {
-            Map<String, Exported> ready = new TreeMap<>();
-            for (Chosen chosen : choice.newest().values()) {
-                String etcd = chosen.copy().etcd();
-                String url = urls.get(etcd);
-                int name = url.lastIndexOf('/') + 1;
-                ready.put(
-                        etcd,
-                        Exported.make(
-                                copier,
-                                chosen,
-                                folder,
-                                url.substring(0, name - 1),
-                                whole -> url.substring(name)));
-            }
-            Outcome written =
-                    execution.run(
-                            ops.stop(),
-                            change -> write(ready.get(change.etcd()), change),
-                            left -> {});
-            if (written != Outcome.DONE) {
-                return written;
-            }
-            for (Exported exported : ready.values()) {
-                told(exported);
-                FoundCopy newer = choice.newerBackups().get(exported.from().etcd());
-                String own = exported.store() + "/" + exported.name();
-                ops.report()
-                        .next(
-                                newer == null
-                                        ? restore(exported.from().etcd(), own)
-                                        : restore(newer));
-            }
+        Outcome written =
+                execution.run(
+                        ops.stop(), change -> write(ready.get(change.etcd()), change), left -> {});
+        if (written != Outcome.DONE) {
+            return written;
+        }
+        for (Exported exported : new TreeMap<>(ready).values()) {
+            told(exported);
+            String own = restore(exported.from().etcd(), exported.url());
+            ops.report().next(exported.newerBackup().map(this::restore).orElse(own));
         }
         return outcome();
     }
@@ -458,9 +448,6 @@ public final class Exporter {
                                 "The command restore_backup replaces all data of %s, and loses every write after the backup. Do not run it on a healthy cluster."
                                         .formatted(exported.from().etcd()),
                                 "To get back single objects, see runbooks/restore-objects.md"));
-        if (!exported.isWhole()) {
-            ops.report().add(exported.behind());
-        }
     }
 
     private Outcome outcome() {

@@ -1,6 +1,7 @@
 package scripts.export;
 
-import cluster.RaftPosition;
+import cluster.CopyOrder;
+import cluster.Position;
 
 import data.FileName;
 
@@ -9,6 +10,7 @@ import image.Inspected;
 import image.Member;
 
 import store.BackupFiles;
+import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,9 +32,19 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
     private static final Comparator<FoundCopy> BY_TIME =
             Comparator.comparing(found -> found.copy.writtenAt().orElse(Instant.MIN));
 
+    /** Decides between copies that have the same writes. */
+    private static final Comparator<FoundCopy> MOST_USEFUL_FIRST =
+            Comparator.comparing((FoundCopy found) -> found.copy.data().canStart())
+                    .thenComparingLong(found -> found.copy.data().lastIndex())
+                    .thenComparingLong(found -> found.copy.data().commit())
+                    .thenComparingLong(found -> found.copy.revision())
+                    .reversed()
+                    .thenComparing(found -> found.in.resource())
+                    .thenComparing(found -> found.copy.folder());
+
     /**
-     * All copies. Those of one cluster stand together, the newest log in front; before them stands
-     * the cluster that was written to last.
+     * All copies. Those of one cluster stand together, the newest in front; before them stands the
+     * cluster that was written to last.
      */
     public static List<FoundCopy> of(List<Inspected> inspected) {
         Map<String, String> clusters = new HashMap<>();
@@ -58,15 +70,28 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                                 in.as(copy), copy, etcdOf(in.as(copy)).orElse(other), cluster));
             }
         }
-        return all.stream()
-                .sorted(
-                        Comparator.comparing((FoundCopy found) -> found.newestWrite(all), BY_TIME)
-                                .thenComparing(FoundCopy::cluster)
-                                .thenComparing((one, other) -> one.byLog(all).compare(one, other))
-                                .reversed()
-                                .thenComparing(found -> found.in.resource())
-                                .thenComparing(found -> found.copy.folder()))
-                .toList();
+        return newestFirst(all);
+    }
+
+    /** Not a sort, because the copies of one cluster are ordered only in part. */
+    private static List<FoundCopy> newestFirst(List<FoundCopy> all) {
+        List<FoundCopy> left = new ArrayList<>(all);
+        left.sort(
+                Comparator.comparing((FoundCopy found) -> found.newestWrite(all), BY_TIME)
+                        .thenComparing(FoundCopy::cluster)
+                        .reversed()
+                        .thenComparing(MOST_USEFUL_FIRST));
+        List<FoundCopy> ordered = new ArrayList<>();
+        while (!left.isEmpty()) {
+            FoundCopy newest =
+                    left.stream()
+                            .filter(left.get(0)::isOfSameCluster)
+                            .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
+                            .orElseThrow();
+            left.remove(newest);
+            ordered.add(newest);
+        }
+        return ordered;
     }
 
     /** The name comes from a tag, and becomes the folder of an export, locally or in S3. */
@@ -74,20 +99,25 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
         return in.etcd().filter(FileName::isPlain);
     }
 
-    /** Orders the copies of this cluster. The newest log has every acknowledged entry. */
-    private Comparator<FoundCopy> byLog(List<FoundCopy> all) {
-        List<RaftPosition> ends =
-                all.stream()
-                        .filter(found -> found.cluster.equals(cluster))
-                        .map(FoundCopy::end)
-                        .toList();
-        return Comparator.comparing(FoundCopy::end, RaftPosition.orderOf(ends))
-                .thenComparingLong(found -> found.copy.data().commit())
-                .thenComparingLong(found -> found.copy.revision());
+    Position position() {
+        String name = in.resource().replace("/" + BackupFiles.DATA, "");
+        boolean isExport = isBackup() && BackupStore.isExport(name);
+        return isExport ? copy.position().asExport() : copy.position();
     }
 
-    private RaftPosition end() {
-        return copy.data().end();
+    private boolean isPreferredTo(FoundCopy other) {
+        return supersedes(other)
+                || !other.supersedes(this) && CopyOrder.isPreferred(position(), other.position());
+    }
+
+    /** After a restore of older data, only the time shows which history was discarded. */
+    boolean supersedes(FoundCopy other) {
+        return hasOtherHistoryThan(other) && writtenAt().isAfter(other.writtenAt());
+    }
+
+    /** For a copy of the same cluster. */
+    boolean hasOtherHistoryThan(FoundCopy other) {
+        return CopyOrder.historiesDiffer(position(), other.position());
     }
 
     private static String place(Inspected in, Copy copy) {
@@ -126,19 +156,6 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
     int members() {
         long voters = copy.data().peers().stream().filter(peer -> !peer.isLearner()).count();
         return (int) Math.max(1, voters);
-    }
-
-    /** How many entries of the newest log this copy lacks. */
-    public long behind(List<FoundCopy> all) {
-        Optional<FoundCopy> newest = all.stream().filter(this::isOfSameCluster).max(byLog(all));
-        return newest.map(n -> n.copy.data().lastIndex() - copy.data().lastIndex())
-                .filter(entries -> entries > 0)
-                .orElse(0L);
-    }
-
-    /** Whether its log ends later than that of another copy of the same cluster. */
-    boolean isNewerThan(FoundCopy other) {
-        return isOfSameCluster(other) && byLog(List.of(this, other)).compare(this, other) > 0;
     }
 
     /** The snapshot, the image, or the backup as etcd-manager-ctl names it. */

@@ -16,11 +16,11 @@ import store.BackupStore;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The newest backups that etcd-manager has taken, to be ranked beside the copies on volumes.
@@ -29,38 +29,35 @@ import java.util.function.Consumer;
  */
 record StoredBackups(Copier copier, Consumer<Problem> notes) {
     /**
-     * Reads the newest backup. If it belongs to an etcd cluster that replaced the one on the
-     * volumes, the newest backup from before that is read too.
+     * Reads etcd-manager's newest backup, and the newest export or kept copy if that is later. If
+     * they belong to an etcd cluster that replaced the one on the volumes, the same from before
+     * that are read too.
      *
      * @param volumes the copies on the volumes, the newest first
      */
-    List<Inspected> newest(BackupStore all, List<FoundCopy> volumes) {
+    List<Inspected> newest(BackupStore store, List<FoundCopy> volumes) {
         List<FoundCopy> own =
-                volumes.stream().filter(copy -> copy.etcd().equals(all.etcd())).toList();
-        BackupStore store = all.without(name -> isExportOf(own, name));
+                volumes.stream().filter(copy -> copy.etcd().equals(store.etcd())).toList();
         List<Inspected> found = new ArrayList<>();
-        Optional<String> newest = store.newest();
-        newest.flatMap(name -> read(store, name, own)).ifPresent(found::add);
-        if (found.stream().anyMatch(backup -> isOfAny(own, backup))) {
+        List<String> newest = newestUntil(store, Instant.MAX);
+        newest.forEach(name -> read(store, name, own).ifPresent(found::add));
+        if (own.isEmpty() || found.stream().anyMatch(backup -> isOfAny(own, backup))) {
             return found;
         }
-        own.stream()
-                .findFirst()
-                .flatMap(copy -> copy.copy().writtenAt())
-                .flatMap(store::newestUntil)
-                .filter(name -> !newest.equals(Optional.of(name)))
-                .flatMap(name -> read(store, name, own))
-                .ifPresent(found::add);
+        newestUntil(store, own.get(0).writtenAt()).stream()
+                .filter(name -> !newest.contains(name))
+                .forEach(name -> read(store, name, own).ifPresent(found::add));
         return found;
     }
 
-    /** An export of a volume that is at hand has nothing that the volume lacks. */
-    private static boolean isExportOf(List<FoundCopy> volumes, String name) {
-        Optional<Instant> at = BackupStore.time(name);
-        return BackupStore.isExport(name)
-                && volumes.stream()
-                        .map(copy -> copy.writtenAt().truncatedTo(ChronoUnit.SECONDS))
-                        .anyMatch(written -> at.equals(Optional.of(written)));
+    /** An export or a kept copy can have a later name and older data. */
+    private static List<String> newestUntil(BackupStore all, Instant last) {
+        BackupStore store =
+                all.without(name -> BackupStore.time(name).filter(last::isBefore).isPresent());
+        Optional<String> latest = store.backups().stream().reduce((older, newer) -> newer);
+        return Stream.concat(store.periodic().stream().limit(1), latest.stream())
+                .distinct()
+                .toList();
     }
 
     private static boolean isOfAny(List<FoundCopy> volumes, Inspected backup) {

@@ -9,6 +9,7 @@
 //SOURCES Exporter.java
 //SOURCES FoundCopy.java
 //SOURCES NamedBackups.java
+//SOURCES Omission.java
 //SOURCES StoreWriter.java
 //SOURCES StoredBackups.java
 //SOURCES Unserved.java
