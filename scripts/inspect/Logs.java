@@ -2,8 +2,15 @@ package scripts.inspect;
 
 import static html.Markup.escaped;
 
+import cluster.Plural;
+
 import html.Block;
 import html.Markup;
+
+import image.Inspected;
+import image.Judged;
+import image.Member;
+import image.StartOrder;
 
 import report.Tone;
 
@@ -25,6 +32,37 @@ public record Logs(String title, List<Bar> bars, long shared, String note) imple
 
     public Logs {
         bars = List.copyOf(bars);
+    }
+
+    static Logs of(Judged etcd) {
+        StartOrder order = etcd.order();
+        String note = "Reason: " + order.because() + ".";
+        if (!order.first().isEmpty() && order.atRisk() != 0) {
+            String first = String.join(", ", order.first());
+            String atRisk = Plural.of(order.atRisk(), "entry");
+            note =
+                    "Start %s first. Another order could lose up to %s. %s"
+                            .formatted(first, atRisk, note);
+        }
+        List<Bar> bars = etcd.snapshots().stream().map(Logs::barOf).toList();
+        return new Logs("WAL of " + etcd.etcd(), bars, order.shared(), note);
+    }
+
+    private static Bar barOf(Inspected snapshot) {
+        Member data = snapshot.data();
+        Tone tone =
+                switch (data.health()) {
+                    case OK -> Tone.GOOD;
+                    case WARN -> Tone.DOUBTFUL;
+                    case DAMAGED, UNREADABLE -> Tone.BAD;
+                };
+        return new Bar(
+                snapshot.label(),
+                data.health().word(),
+                tone,
+                data.snapshot(),
+                data.commit(),
+                data.lastIndex());
     }
 
     /**

@@ -1,5 +1,12 @@
+//SOURCES Findings.java
+//SOURCES ImageFiles.java
 //SOURCES ImageForm.java
+//SOURCES LocalReads.java
 //SOURCES Logs.java
+//SOURCES Outcomes.java
+//SOURCES Request.java
+//SOURCES SnapshotFinder.java
+//SOURCES Volumes.java
 
-/** The JSON, table and HTML views of inspect-snapshot. */
+/** The steps of inspect-snapshot, and its JSON, table and HTML views. */
 package scripts.inspect;

@@ -1,0 +1,132 @@
+package scripts.inspect;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import command.Context;
+
+import html.Block;
+import html.JudgementPage;
+import html.RowsBlock;
+
+import image.Inspected;
+import image.InspectionReport;
+import image.Judged;
+
+import report.Outcome;
+import report.Report;
+
+import restoretest.StartOptions;
+
+import scripts.export.CopyList;
+import scripts.export.Exporter;
+import scripts.export.NamedBackups;
+import scripts.export.Unserved;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a run has found so far, as JSON, a table and a page. A failed run prints it too. */
+public final class Findings {
+    private final Context ops;
+    private final StartOptions start;
+    private final Exporter exporter;
+    private final NamedBackups backups = new NamedBackups();
+    private List<Judged> etcds = List.of();
+    private CopyList copies = new CopyList(List.of());
+    private Optional<Unserved> lostObjects = Optional.empty();
+
+    public Findings(Context ops, StartOptions start, Exporter exporter) {
+        this.ops = ops;
+        this.start = start;
+        this.exporter = exporter;
+    }
+
+    /** Reports the problems of the volumes, and returns the result for each etcd cluster. */
+    public List<Judged> addVolumes(List<Inspected> volumes) {
+        etcds = Judged.of(volumes);
+        InspectionReport.problems(etcds).forEach(ops.report()::add);
+        ops.report().count("snapshots", volumes.size());
+        ops.report().count("blocks_read", volumes.stream().mapToInt(Inspected::blocks).sum());
+        return etcds;
+    }
+
+    public NamedBackups backups() {
+        return backups;
+    }
+
+    /** Returns all copies, the newest first. */
+    public CopyList addCopies(List<Inspected> named, List<Inspected> stored) {
+        copies = new CopyList(Stream.concat(named.stream(), stored.stream()).toList());
+        return copies;
+    }
+
+    public void addLostObjects(Unserved lost) {
+        lostObjects = Optional.of(lost);
+    }
+
+    /** A restore test overrules what the files suggest. */
+    public Outcome outcome() {
+        Stream<Outcome> ofVolumes =
+                start.isAsked() ? Stream.of(start.outcome()) : etcds.stream().map(Outcomes::of);
+        return Outcomes.worst(Stream.concat(ofVolumes, backups.outcome().stream()));
+    }
+
+    public void fill(ObjectNode json) {
+        InspectionReport.fill(json, etcds);
+        backups.fill(json);
+        copies.fill(json);
+        lostObjects.ifPresent(lost -> lost.fill(json));
+        start.fill(json);
+        exporter.fillExports(json);
+    }
+
+    /**
+     * --not-in asks what was lost, so the health of the old snapshots is shown only on request.
+     *
+     * @param asksForHealth whether another option needs the usual table
+     * @param health prints that table
+     */
+    public void table(PrintWriter out, boolean isVerbose, boolean asksForHealth, Runnable health) {
+        if (lostObjects.isEmpty()) {
+            health.run();
+            return;
+        }
+        out.println(lostObjects.get().summary());
+        out.println();
+        for (String line : lostObjects.get().lines(isVerbose)) {
+            ops.console().fitted(line, 2).forEach(out::println);
+        }
+        if (asksForHealth || ops.invocation().given().containsKey("--verbose")) {
+            out.println();
+            health.run();
+        } else if (ops.report().outcome().exitCode() != 0) {
+            out.println();
+            out.println(
+                    "The exit code refers to the health of the inspected snapshots. See --verbose.");
+        }
+    }
+
+    public void details(PrintWriter out) {
+        etcds.forEach(etcd -> InspectionReport.print(etcd, out));
+        backups.sentences().forEach(out::println);
+        out.println();
+        copies.lines().forEach(out::println);
+        start.lines().forEach(out::println);
+        exporter.exportLines().forEach(out::println);
+    }
+
+    public String page(Report finished) {
+        List<String> results = new ArrayList<>();
+        etcds.forEach(etcd -> results.add(etcd.etcd() + ": " + InspectionReport.able(etcd)));
+        results.addAll(backups.sentences());
+        String lost = lostObjects.map(found -> found.summary() + ". ").orElse("");
+        String summary = lost + String.join("; ", results) + ".";
+
+        List<Block> blocks = new ArrayList<>(start.blocks().stream().map(RowsBlock::new).toList());
+        etcds.forEach(etcd -> blocks.add(Logs.of(etcd)));
+        return JudgementPage.of(finished, "Data in snapshots", summary, blocks).html();
+    }
+}

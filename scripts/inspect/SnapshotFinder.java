@@ -1,0 +1,84 @@
+package scripts.inspect;
+
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import command.Context;
+
+import ec2.Ec2Queries;
+
+import report.Foreseen;
+
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds snapshots in EC2. It keeps those that --etcd selects, and refuses an unknown name. */
+record SnapshotFinder(Context ops) {
+    private static final Comparator<Snapshot> BY_MEMBER =
+            Comparator.comparing((Snapshot each) -> SnapshotRecord.of(each).member().orElse(""))
+                    .thenComparing(Snapshot::id);
+
+    List<Snapshot> withIds(List<String> ids) {
+        List<Snapshot> found = selected(ops.session().queries().snapshots(ids));
+        for (String id : ids) {
+            if (found.stream().noneMatch(snapshot -> snapshot.id().equals(id))) {
+                throw missing(id);
+            }
+        }
+        return found;
+    }
+
+    List<Snapshot> ofSet(String typed) {
+        String cluster = ops.namedCluster();
+        Ec2Queries queries = ops.session().queries();
+        List<Snapshot> found = queries.snapshotsOfSet(typed, cluster);
+        if (found.isEmpty()) {
+            String meant = ops.names().set(typed, cluster, queries.snapshotsOfCluster(cluster));
+            found = queries.snapshotsOfSet(meant, cluster);
+        }
+        List<Snapshot> selected = selected(found);
+        if (selected.isEmpty()) {
+            throw missing(typed);
+        }
+        return selected;
+    }
+
+    /** The name in the tags, whose capitals can differ from what was typed. */
+    static String nameOf(List<Snapshot> set) {
+        return SnapshotRecord.of(set.get(0)).set().orElseThrow();
+    }
+
+    Optional<SnapshotSet> setBefore(String set, String etcd) {
+        String cluster = ops.report().cluster();
+        List<Snapshot> all = ops.session().queries().snapshotsOfCluster(cluster);
+        return SnapshotSets.of(cluster, all).stream()
+                .filter(each -> each.etcd().equals(etcd) && each.newestStartAt().isPresent())
+                .sorted(Comparator.comparing(each -> each.newestStartAt().orElseThrow()))
+                .takeWhile(each -> !each.set().equals(set))
+                .reduce((earlier, later) -> later);
+    }
+
+    private List<Snapshot> selected(List<Snapshot> found) {
+        return found.stream().filter(this::isSelected).sorted(BY_MEMBER).toList();
+    }
+
+    private boolean isSelected(Snapshot snapshot) {
+        Set<String> etcds = ops.scope().etcds();
+        return etcds.isEmpty()
+                || SnapshotRecord.of(snapshot).etcd().filter(etcds::contains).isPresent();
+    }
+
+    private Foreseen missing(String name) {
+        String why = "no such snapshot or snapshot set in this region";
+        return ops.refuse(
+                List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
+                "aws ec2 describe-snapshots --owner-ids self" + ops.commands().awsOptions());
+    }
+}
