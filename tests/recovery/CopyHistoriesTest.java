@@ -98,7 +98,7 @@ class CopyHistoriesTest extends ModelFixture {
         Harness.Ran ran =
                 Harness.in(outage.account.cloud())
                         .with(outage.variables)
-                        .restore("--set", "night-1", "--etcd", "main", "--inspect", "--yes");
+                        .restoreVolume("--set", "night-1", "--etcd", "main", "--inspect", "--yes");
         assertTrue(ran.mustEnd("refused", 20).errors().contains("MEMBERS_MIXED"), ran.shown());
         assertEquals(List.of(), outage.account.made());
     }
