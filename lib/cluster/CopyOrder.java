@@ -126,7 +126,9 @@ public enum CopyOrder {
      * that out, and they are not replayed from a damaged WAL.
      */
     private static RaftPosition provenEnd(Position one, Position other) {
-        if (other.end().term() == 0 || one.hasDamagedWal()) {
+        // The commit in a WAL lags behind a member's status, which is no copy of its own.
+        boolean isDatabaseWithoutTerm = other.end().term() == 0 && other.applied().isPresent();
+        if (isDatabaseWithoutTerm || one.hasDamagedWal()) {
             long commit = Math.min(one.commit(), one.index());
             return RaftPosition.withUnknownTerm(commit - addedEntries(one));
         }

@@ -194,7 +194,7 @@ public final class Inspection {
             etcd.tagged().keySet().forEach(volume -> ids.add(volume.id()));
         }
         List<Snapshot> oldestFirst = new ArrayList<>(queries.snapshotsOfVolumes(ids));
-        oldestFirst.removeIf(s -> !s.isCompleted() || !s.tier().equals("standard"));
+        oldestFirst.removeIf(s -> !s.isCompleted() || s.isArchived());
         oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
         Map<String, Snapshot> newest = new HashMap<>();
         oldestFirst.forEach(s -> newest.put(s.volume(), s));

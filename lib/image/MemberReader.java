@@ -100,8 +100,7 @@ public final class MemberReader {
         if (state.isEmpty()) {
             Optional<String> older = folders(volume, OLDER).findFirst();
             return older.or(() -> unnamed(volume, "missing"))
-                    .orElseThrow(
-                            () -> Flaw.noEtcd("the volume has a file system but no etcd data"));
+                    .orElseThrow(() -> withoutMember(volume));
         }
         if (state.get().size() == 0) { // etcd-manager writes the file without a sync
             return unnamed(volume, "empty")
@@ -113,6 +112,12 @@ public final class MemberReader {
                     "the volume has no data for the cluster named in etcd-manager's state file");
         }
         return DATA + "/" + token + "/member";
+    }
+
+    private static Flaw withoutMember(Ext4 volume) {
+        return StrayFiles.first(volume)
+                .map(file -> Flaw.damaged("etcd-manager does not use etcd's file " + file))
+                .orElse(Flaw.noEtcd("the volume has a file system but no etcd data"));
     }
 
     /** Data that no state names. A volume that etcd-manager has emptied has it in the trashcan. */

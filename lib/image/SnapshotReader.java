@@ -100,7 +100,7 @@ public final class SnapshotReader implements AutoCloseable {
         int fetched = 0;
         if (snapshot.isFailed()) {
             found = unread("the snapshot has failed. " + snapshot.whyFailed());
-        } else if (!snapshot.isCompleted() || !snapshot.tier().equals("standard")) {
+        } else if (!snapshot.isCompleted() || snapshot.isArchived()) {
             found = unread("the snapshot is " + (snapshot.isCompleted() ? "archived" : snapshot.state())
                     + "; only completed, unarchived snapshots can be read");
         } else {

@@ -28,6 +28,7 @@
 //SOURCES Revisions.java
 //SOURCES SnapshotReader.java
 //SOURCES StartOrder.java
+//SOURCES StrayFiles.java
 //SOURCES Superblock.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

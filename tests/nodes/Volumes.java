@@ -47,6 +47,8 @@ public final class Volumes {
     /** Outlives {@link #IMAGES}, because the cloud keeps checksums, and mkfs never repeats one. */
     private final Map<EtcdData, byte[]> served = new ConcurrentHashMap<>();
 
+    private final Map<EtcdData, byte[]> movedAside = new ConcurrentHashMap<>();
+
     /** Of a volume or a snapshot. One that was never written is empty. */
     public Disk disk(String id) {
         return disks.computeIfAbsent(id, any -> new Disk());
@@ -98,7 +100,8 @@ public final class Volumes {
     }
 
     private Optional<EtcdData> current(Object id) {
-        return disk((String) id).current();
+        Disk disk = disk((String) id);
+        return disk.current().or(() -> disk.moved.map(Disk.Trash::data));
     }
 
     private void copy(Object from, Object to) {
@@ -106,6 +109,11 @@ public final class Volumes {
     }
 
     private byte[] block(String snapshot, Path folder) {
+        if (disk(snapshot).current().isEmpty()) {
+            return movedAside.computeIfAbsent(
+                    current(snapshot).orElseThrow(),
+                    data -> assertDoesNotThrow(() -> format(data, folder, "old")));
+        }
         byte[] image =
                 served.computeIfAbsent(
                         current(snapshot).orElseThrow(), data -> image(data, folder));
@@ -127,16 +135,17 @@ public final class Volumes {
         if (IMAGES.size() > MOST_IMAGES) {
             IMAGES.clear();
         }
-        return IMAGES.computeIfAbsent(data, any -> assertDoesNotThrow(() -> format(data, folder)));
+        return IMAGES.computeIfAbsent(
+                data, any -> assertDoesNotThrow(() -> format(data, folder, "")));
     }
 
     /** The file system fills exactly one block of a snapshot. */
-    private static byte[] format(EtcdData data, Path folder)
+    private static byte[] format(EtcdData data, Path folder, String below)
             throws IOException, InterruptedException {
         Path root = Files.createTempDirectory(folder, "volume");
-        data.write(root.resolve("data/" + data.token()));
+        data.write(root.resolve(below).resolve("data/" + data.token()));
         String state = Disk.with(data).state.orElseThrow().encode(List.of());
-        Files.write(root.resolve("state"), Base64.getDecoder().decode(state));
+        Files.write(root.resolve(below).resolve("state"), Base64.getDecoder().decode(state));
         String image = root + ".img";
         Process mkfs =
                 new ProcessBuilder(

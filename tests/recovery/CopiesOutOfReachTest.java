@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.Disk;
+import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,8 +37,13 @@ class CopiesOutOfReachTest extends ModelFixture {
 
     /** The backup has 5 keys of 7. */
     private void begin(String members, String set) {
+        begin(members, set, "NEWER");
+    }
+
+    private void begin(String members, String set, String backup) {
         Combination faults =
-                Combination.parse(members + " set=" + set + " backup=NEWER damage=BOTH");
+                Combination.parse(
+                        "%s set=%s backup=%s damage=BOTH".formatted(members, set, backup));
         own = Worlds.named(faults.world()).volume(OWN).detached();
         outage =
                 new ModelOutage(
@@ -227,6 +233,28 @@ class CopiesOutOfReachTest extends ModelFixture {
         assertEquals(List.of(moved()), named());
         assertPlainYesChangesNothing();
         assertRecovers(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CURRENT NO_VOLUME NO_VOLUME, true", "CURRENT NO_VOLUME NO_VOLUME, false"})
+    void a_snapshot_does_not_prove_such_a_volume_empty(String members, boolean isPlain) {
+        begin(members, "NEWER", "OLDER");
+        outage.nodes.member("main", "a").disk().setAside();
+        moveAside(LOST_AT);
+        List<String> nodes = outage.nodes.members("events").stream().map(Member::node).toList();
+        for (String node : nodes) {
+            outage.nodes.allowLaunch(outage.account.now().instance(node));
+            outage.nodes.terminate(node);
+        }
+        outage.mayStartInVain = true;
+        outage.account.snapshotAll("saved");
+        outage.account.cloud().clock().advance(Duration.ofMinutes(10));
+
+        Harness.Ran ran = isPlain ? outage.recover("--yes") : confirm();
+
+        assertTrue(ran.code() >= 20 && (isPlain || ran.err().contains("old/data")), ran.shown());
+        String findings = mainScripts().verify("--inspect").shown();
+        assertTrue(findings.contains("etcd's file old/data"), findings);
     }
 
     @Test
