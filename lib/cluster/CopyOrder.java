@@ -75,7 +75,16 @@ public enum CopyOrder {
     }
 
     private static boolean contradicts(Position one, Position other) {
-        return outruns(one, other) || lacksCommit(one, other) || isRestoredAfter(one, other);
+        return outruns(one, other)
+                || lacksCommit(one, other)
+                || isRestoredAfter(one, other)
+                || isWalOfOtherRestore(one, other);
+    }
+
+    /** Without a revision, only its beginning shows that it does not continue a shorter log. */
+    private static boolean isWalOfOtherRestore(Position one, Position other) {
+        boolean isOnlyWal = one.revision().isEmpty() && other.revision().isPresent();
+        return isOnlyWal && one.isRestored() && !other.isRestored();
     }
 
     /** Whether its revision is higher than the other's history could have had at that index. */

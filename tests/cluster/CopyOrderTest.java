@@ -39,6 +39,7 @@ class CopyOrderTest {
             a restore of the last state | 2 19 19 12010 19          | 2 12027 12027 12000 12027 | CANNOT_TELL | true
             a restore of an older state | 2 19 19 5010 19           | 2 12027 12027 12000 12027 | CANNOT_TELL | false
             a restore that a WAL shows  | 2 19 19 0 0 RESTORED      | 2 12027 12027 12000 12027 | CANNOT_TELL | false
+            the same with a longer WAL  | 2 900 900 0 0 RESTORED    | 2 120 120 100 120         | CANNOT_TELL | true
             a second restore            | 2 19 19 9010 19           | 2 5000 5000 9100 5000     | CANNOT_TELL | false
             one restored history        | 2 19 19 9010 19           | 2 5000 5000 13900 5000    | IS_INCLUDED | false
             a commit that is missing    | 3 104 104 92 104          | 2 110 110 98 110          | CANNOT_TELL | false

@@ -17,6 +17,7 @@
 //SOURCES SnapshotOnlyEtcds.java
 //SOURCES SnapshotReads.java
 //SOURCES StoredRecords.java
+//SOURCES Subject.java
 //SOURCES Terminations.java
 //SOURCES VolumeSigns.java
 //SOURCES WalComparisons.java

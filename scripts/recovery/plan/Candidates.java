@@ -214,7 +214,8 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
             return false;
         }
         boolean isClearlyBehind = member.revision() > 0 && other.includes(member);
-        boolean mayLackWrites = !member.includes(other) || other.isRestored();
+        boolean mayFollowRestore = member.isRestored() || other.isRestored();
+        boolean mayLackWrites = !member.includes(other) || mayFollowRestore;
         return other.revision() > member.revision() && mayLackWrites && !isClearlyBehind;
     }
 

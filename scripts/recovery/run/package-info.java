@@ -24,7 +24,6 @@
 //SOURCES Staging.java
 //SOURCES StepActions.java
 //SOURCES StoppedPrograms.java
-//SOURCES Subject.java
 //SOURCES Switches.java
 //SOURCES Takeover.java
 //SOURCES VolumeActions.java

@@ -1,4 +1,4 @@
-package scripts.recovery.run;
+package scripts.recovery.observe;
 
 import aws.Connection;
 
@@ -8,8 +8,6 @@ import cluster.QuorumJudgement;
 import command.Context;
 
 import ec2.Ec2Queries;
-
-import scripts.recovery.observe.FollowedCluster;
 
 import java.net.URI;
 import java.util.HashMap;
