@@ -201,7 +201,8 @@ answers_read() {
 }
 
 # Succeeds if a request is committed and applied, which a read does not show. The list of alarms goes through Raft, and changes
-# neither a key nor the revision (etcd 3.5.35, server/etcdserver/v3_server.go, Alarm).
+# neither a key nor the revision (etcd 3.5.35, server/etcdserver/v3_server.go, Alarm). After receiving the leader's whole database,
+# etcd 3.6 and 3.7 can log "too many requests" until the next commit, which this causes.
 commits() { # timeout
     etcdctl --command-timeout "$1" alarm list >/dev/null
 }
@@ -929,12 +930,17 @@ describe_trashcan() ( # volume
 # Prints the time and path of the newest WALs, databases and archives, because somebody may have moved a member's data to another folder.
 # A database of any name has bbolt's magic number. A damaged folder that etcd never opens must not make the whole volume unknown.
 describe_etcd_files() ( # volume
-    found=$(timeout 10 find . -xdev -ignore_readdir_race '(' -path ./etcd-ops -o -path ./data-trashcan -o -path ./lost+found ')' -prune -o \
+    found=$(timeout 10 find . -xdev -ignore_readdir_race '(' -path ./data-trashcan -o -path ./lost+found -o \
+        -regex '\./etcd-ops/\(damaged-.*\|trashcan-.*\|staged\|inbox\|trial\)' ')' -prune -o \
         -type f -size +0 '(' -name '*.wal' -o -name '*.wal.*' -o -name db -o -name '*.db' -o -name '*.db.*' -o \
         -name '*.tar' -o -name '*.tgz' -o -name '*.gz' -o -name '*.xz' -o -name '*.bz2' -o -name '*.zst' -o -name '*.zip' -o \
         -size +15k ! -name '*.snap' ! -name '*.tmp' -exec sh -c '[ "$(od -An -t x1 -j 16 -N 4 "$0")" = " ed da 0c ed" ]' {} ';' ')' \
         -printf '%Ts %P\n' 2>/dev/null) || echo "$1.search_failed=yes"
-    printf '%s\n' "$found" | sort -rn | tr -c '[:print:]\n' '?' | sed -n "1,100s/^[0-9]/$1.etcd_file=&/p"
+    # The newest WAL file stands for its folder.
+    printf '%s\n' "$found" | sort -rn | tr -c '[:print:]\n' '?' | awk -v volume="$1" '
+        { copy = $0; sub(/^[0-9]* /, "", copy); sub(/[^\/]*\.wal$/, "", copy) }
+        /^[0-9]/ && !seen[copy]++ { if (++count <= 100) print volume ".etcd_file=" $0 }
+        END { if (count > 100) print volume ".search_failed=yes" }'
 )
 
 # Succeeds if this data never held a key of its clients. A restore that keeps failing leaves such a directory at each attempt, and

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  *
  * <ul>
  *   <li>Only the WAL of one copy was read, so that its revision is unknown.
- *   <li>Both began with a restore, at revisions that are close to each other.
+ *   <li>Both began with a restore, and the longer log has a usual share of writes in addition.
  *   <li>The restored one has had more entries without a write than it had revisions at its start.
  *   <li>One has entries that its leader never committed, and is an export.
  * </ul>
@@ -90,7 +90,10 @@ public enum CopyOrder {
     /** Whether its revision is higher than the other's history could have had at that index. */
     private static boolean outruns(Position one, Position other) {
         if (other.applied().isEmpty()) {
-            return false;
+            // A member's status, or a trial of its files, has the revision of its commit.
+            return one.isRestored()
+                    && one.index() < other.commit()
+                    && one.hasHigherRevisionThan(other);
         }
         long entries = indexOfRevision(one) - (other.applied().getAsLong() - addedEntries(other));
         return one.revision().orElse(0) > other.revision().orElseThrow() + Math.max(0, entries);
@@ -103,10 +106,19 @@ public enum CopyOrder {
     }
 
     /**
+     * Whether it has had a leader since a restore that replaced the other's history. If both were
+     * restored, its WAL must show that, because refused writes also leave the revision as it is.
+     */
+    public static boolean hasServedSinceRestore(Position one, Position other) {
+        boolean isClear = one.sign() == Position.Sign.RESTORED || !other.isRestored();
+        return isClear && one.hasHadLeader() && isRestoredAfter(one, other);
+    }
+
+    /**
      * Whether a restore seems to have begun its history, and the other's longer log to be from
      * before that. After a restore of old data, the discarded history is ahead in every number.
      */
-    public static boolean isRestoredAfter(Position one, Position other) {
+    private static boolean isRestoredAfter(Position one, Position other) {
         boolean isShorter = one.index() < other.index() - addedEntries(other);
         if (!one.isRestored() || !isShorter || other.revision().isEmpty()) {
             return false;
@@ -117,7 +129,7 @@ public enum CopyOrder {
     /** Tells the histories apart if an earlier restore began the other one too. */
     private static boolean hasTooFewWritesBetween(Position shorter, Position longer) {
         if (shorter.revision().isEmpty()) {
-            return false;
+            return longer.index() - shorter.index() > USUAL_IDLE_ENTRIES;
         }
         long writes = longer.revision().getAsLong() - shorter.revision().getAsLong();
         long idle = indexOfRevision(longer) - indexOfRevision(shorter) - writes;

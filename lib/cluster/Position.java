@@ -79,7 +79,7 @@ public record Position(
     }
 
     /** A restore writes entries of term 1, and the first leader has term 2. */
-    public boolean hasHadLeader() {
+    boolean hasHadLeader() {
         return end.term() != 1;
     }
 }

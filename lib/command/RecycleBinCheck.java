@@ -80,11 +80,13 @@ public record RecycleBinCheck(
     private Vacancies vacancies() {
         Map<String, List<Instant>> backups = new HashMap<>();
         for (BackupStore each : store.backups()) {
-            backups.put(
-                    each.etcd(),
+            List<Instant> times =
                     each.periodic().stream()
                             .flatMap(name -> BackupStore.time(name).stream())
-                            .toList());
+                            .sorted()
+                            .toList();
+            // A stale member can go on taking backups, which then show only the cluster's age.
+            backups.put(each.etcd(), each.needsQuorum() ? times : times.stream().limit(1).toList());
         }
         return new Vacancies(etcds, facts, emptyOnNodes, backups, loader.report().startedAt());
     }

@@ -30,8 +30,9 @@ import aws.Connection;
 import aws.Retries;
 
 /**
- * The one class that changes anything in EC2. Each method is one API call, made once: whoever repeats it must look first
- * whether it was done. Nothing is deleted but tags and marked snapshots of ours.
+ * The one Java class that changes anything in EC2; runbooks/commands.sh also does, for example to detach volumes. Each method is
+ * one API call, made once: whoever repeats it must look first whether it was done. Nothing is deleted but tags and marked
+ * snapshots of ours.
  */
 public final class Ec2Writer {
     private final Ec2Client ec2;

@@ -3,14 +3,14 @@ package image;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.Set;
 
 /** Finds a WAL, a database or an archive on a volume without a member, which is then not blank. */
 final class StrayFiles {
     /** As in describe_etcd_files of runbooks/on-a-node.sh. */
     private static final String NAMES = "db|.*\\.(wal|db)(\\..*)?|.*\\.(tar|tgz|gz|xz|bz2|zst|zip)";
 
-    private static final Set<String> SKIPPED = Set.of("etcd-ops", "data-trashcan", "lost+found");
+    private static final String SKIPPED =
+            "data-trashcan|lost\\+found|etcd-ops/(damaged-.*|trashcan-.*|staged|inbox|trial)";
 
     /** A damaged folder can contain itself. */
     private static final int MOST_PATHS = 2000;
@@ -19,9 +19,11 @@ final class StrayFiles {
 
     static Optional<String> first(Ext4 volume) {
         Deque<String> open = new ArrayDeque<>(volume.names(""));
-        open.removeAll(SKIPPED);
         for (int left = MOST_PATHS; left > 0 && !open.isEmpty(); left--) {
             String path = open.remove();
+            if (path.matches(SKIPPED)) {
+                continue;
+            }
             boolean hasName = path.substring(path.lastIndexOf('/') + 1).matches(NAMES);
             if (hasName && volume.file(path).isPresent()) {
                 return Optional.of(path.replaceAll("[^ -~]", "?"));

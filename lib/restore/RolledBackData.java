@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * Recognises snapshots of volumes whose restore was rolled back. Such a snapshot is recent, but its
- * data can be as old as the snapshot that was restored.
+ * data can be as old as the snapshot that was restored. A restore prefers the original snapshot to
+ * it, and recover also prefers any other copy that is as recent.
  */
 public record RolledBackData(Facts facts) {
     public boolean isIn(Snapshot snapshot) {

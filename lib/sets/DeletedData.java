@@ -201,6 +201,9 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
         if (group.size() > 1) {
             summary += ". It also has " + Plural.of(group.size() - 1, "more such snapshot") + ": aws ec2 list-snapshots-in-recycle-bin" + awsOptions;
         }
+        if (first.kind == Kind.POSSIBLE_VOLUME) {
+            summary += ". Others may fit too: aws ec2 list-volumes-in-recycle-bin" + awsOptions;
+        }
         String hint = group.stream().filter(data -> data.set.equals(first.set))
                 .map(data -> "aws ec2 restore-" + type + "-from-recycle-bin --" + type + "-id " + CommandWords.quoted(data.id()) + awsOptions)
                 .collect(Collectors.joining(" && "));

@@ -55,7 +55,8 @@ record UnrecordedVolumes(
         // The volumes of main and events look the same.
         long vacant =
                 vacancies.members().stream().filter(it -> it.member().equals(of.member())).count();
-        Stream<Deleted> others = likely.size() >= vacant ? Stream.empty() : fitting.stream();
+        boolean areAllFound = vacancies.etcds().size() > 1 && likely.size() >= vacant;
+        Stream<Deleted> others = areAllFound ? Stream.empty() : fitting.stream();
         return Stream.concat(likely.stream(), others).distinct().limit(MOST_NAMED).toList();
     }
 

@@ -37,7 +37,10 @@ public record Vacancies(
         FILLED,
         /** It has none, or only an empty one. */
         VACANT,
-        /** A quorum was created empty at once, so its data cannot come from the earlier volumes. */
+        /**
+         * A quorum of main was created empty at once, so its data cannot come from the earlier
+         * volumes.
+         */
         RECREATED
     }
 
@@ -93,13 +96,20 @@ public record Vacancies(
     }
 
     private boolean isOfNewQuorum(Volume volume, EtcdCluster etcd) {
+        Instant before = volume.createdAt().minus(OtherTools.ONE_RUN);
+        // New members get their data from an older one, as when one member becomes three.
+        boolean hasOlderMember =
+                etcd.volumes().stream().anyMatch(other -> other.createdAt().isBefore(before));
+        if (hasOlderMember || !etcd.etcd().equals("main")) {
+            return false;
+        }
         long createdTogether =
                 etcd.volumes().stream()
                         .filter(this::isNewAndWasEmpty)
                         .filter(other -> areOfOneRun(other.createdAt(), volume.createdAt()))
                         .count();
         boolean isOfQuorum = isNewAndWasEmpty(volume) && createdTogether >= etcd.quorum();
-        return isOfQuorum && existedBefore(etcd, volume.createdAt().minus(OtherTools.ONE_RUN));
+        return isOfQuorum && existedBefore(etcd, before);
     }
 
     /** Whoever creates one with our commands has been told what the Recycle Bin has. */

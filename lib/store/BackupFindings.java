@@ -87,7 +87,7 @@ public final class BackupFindings {
         String spec = store.members() == 0 ? "no spec"
                 : "the spec requires " + Plural.of(store.members(), "member") + " on etcd " + store.version();
         String backups = store.newest().map(newest -> Plural.of(store.backups().size(), "backup") + ", the latest is " + newest
-                + store.newestAt().map(at -> ", " + age(at, now) + " old").orElse("")).orElse("no backups");
+                + store.newestAt().map(at -> ", " + age(at, now) + " old").orElse("") + laterExport(store)).orElse("no backups");
         boolean isOld = store.newestAt().filter(now.minus(OLD)::isAfter).isPresent();
         return new Problem(ProblemCode.BACKUPS.word(), isOld ? Severity.WARNING : Severity.NOTE, store.etcd(), store.url()
                 + " has " + backups
@@ -112,7 +112,12 @@ public final class BackupFindings {
         Optional<String> copy = isBackup ? backupAt.map(at -> "S3 backup " + store.newest().orElseThrow() + ", " + age(at, now)
                 + " old") : setAt.map(at -> "snapshot set " + set.orElse("") + ", " + age(at, now) + " old");
         return survivor.map(member -> "the volume of member " + member + ", if that member was up until quorum was lost"
-                + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy).map(way -> way(store, way));
+                + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy).map(way -> way(store, way + laterExport(store)));
+    }
+
+    private static String laterExport(BackupStore store) {
+        return store.backups().stream().reduce((older, newer) -> newer).filter(last -> !store.newest().orElseThrow().equals(last))
+                .map(export -> ". The export " + export + " may be newer or older; recover compares them").orElse("");
     }
 
     private static Problem way(BackupStore store, String way) {

@@ -95,12 +95,17 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     }
 
     /**
-     * By etcd cluster, a time at which a quorum served. etcd-manager takes a backup only when an etcd has listed the members
+     * Whether each backup shows that a quorum served. etcd-manager takes one only when an etcd has listed the members
      * (v3.0.20260707, controller.go, run and updateClusterState). Since 3.5 etcd needs a leader for that (member.go, MemberList).
      */
+    public boolean needsQuorum() {
+        return !version.matches("(2\\..*|3\\.[0-4]\\..*)?");
+    }
+
+    /** By etcd cluster, a time at which a quorum served. */
     public static Map<String, Instant> served(List<BackupStore> stores) {
         Map<String, Instant> served = new TreeMap<>();
-        stores.stream().filter(s -> !s.version.matches("(2\\..*|3\\.[0-4]\\..*)?"))
+        stores.stream().filter(BackupStore::needsQuorum)
                 .forEach(s -> s.without(BackupStore::isExport).newestAt().ifPresent(at -> served.put(s.etcd, at)));
         return served;
     }

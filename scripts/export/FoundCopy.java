@@ -110,9 +110,16 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
                 || !other.supersedes(this) && CopyOrder.isPreferred(position(), other.position());
     }
 
-    /** After a restore of older data, only the time shows which history was discarded. */
+    /**
+     * After a restore of older data, only the time shows which history was discarded. A restart
+     * changes that time too, so it does not count for a stale member, or one that has never served.
+     */
     boolean supersedes(FoundCopy other) {
-        return hasOtherHistoryThan(other) && writtenAt().isAfter(other.writtenAt());
+        boolean mayHaveReplacedIt =
+                CopyOrder.hasServedSinceRestore(position(), other.position())
+                        || hasOtherHistoryThan(other)
+                                && position().hasHigherRevisionThan(other.position());
+        return mayHaveReplacedIt && writtenAt().isAfter(other.writtenAt());
     }
 
     /** For a copy of the same cluster. */

@@ -28,8 +28,11 @@ import java.util.stream.Stream;
  * @param notes is told of backups that cannot be read
  */
 record StoredBackups(Copier copier, Consumer<Problem> notes) {
+    /** Each is downloaded whole. */
+    private static final int MOST_EXPORTS = 3;
+
     /**
-     * Reads etcd-manager's newest backup, and the newest export or kept copy if that is later. If
+     * Reads etcd-manager's newest backup, and the last exports and kept copies from after it. If
      * they belong to an etcd cluster that replaced the one on the volumes, the same from before
      * that are read too.
      *
@@ -54,10 +57,12 @@ record StoredBackups(Copier copier, Consumer<Problem> notes) {
     private static List<String> newestUntil(BackupStore all, Instant last) {
         BackupStore store =
                 all.without(name -> BackupStore.time(name).filter(last::isBefore).isPresent());
-        Optional<String> latest = store.backups().stream().reduce((older, newer) -> newer);
-        return Stream.concat(store.periodic().stream().limit(1), latest.stream())
-                .distinct()
-                .toList();
+        Optional<String> periodic = store.periodic().stream().findFirst();
+        List<String> names = store.backups();
+        int first = periodic.map(names::indexOf).orElse(-1) + 1;
+        List<String> later =
+                names.subList(Math.max(first, names.size() - MOST_EXPORTS), names.size());
+        return Stream.concat(periodic.stream(), later.stream()).toList();
     }
 
     private static boolean isOfAny(List<FoundCopy> volumes, Inspected backup) {

@@ -2,6 +2,7 @@ package cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +42,7 @@ class CopyOrderTest {
             a restore that a WAL shows  | 2 19 19 0 0 RESTORED      | 2 12027 12027 12000 12027 | CANNOT_TELL | false
             the same with a longer WAL  | 2 900 900 0 0 RESTORED    | 2 120 120 100 120         | CANNOT_TELL | true
             a second restore            | 2 19 19 9010 19           | 2 5000 5000 9100 5000     | CANNOT_TELL | false
+            its WAL alone               | 2 19 19 0 0 RESTORED      | 2 5000 5000 13900 5000    | CANNOT_TELL | false
             one restored history        | 2 19 19 9010 19           | 2 5000 5000 13900 5000    | IS_INCLUDED | false
             a commit that is missing    | 3 104 104 92 104          | 2 110 110 98 110          | CANNOT_TELL | false
             """)
@@ -48,5 +50,26 @@ class CopyOrderTest {
             String name, String one, String other, CopyOrder order, boolean isPreferred) {
         assertEquals(order, CopyOrder.of(position(one), position(other)));
         assertEquals(isPreferred, CopyOrder.isPreferred(position(one), position(other)));
+    }
+
+    @Test
+    void a_member_does_not_include_a_higher_revision_at_a_lower_index() {
+        Position status = new Position(new RaftPosition(2, 600), 600, OptionalLong.of(9500));
+        assertEquals(CopyOrder.CANNOT_TELL, CopyOrder.of(status, position("2 25 25 9520 25")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a restore of older data  | 2 19 19 5010 19          | 2 12027 12027 9000 12027 | true
+            it never had a leader    | 1 3 3 5000 3             | 2 12027 12027 9000 12027 | false
+            a stale member, NOSPACE  | 2 500 500 90000 500      | 2 3500 3500 90200 3500   | false
+            a second restore         | 2 19 19 90000 19 RESTORED | 2 3500 3500 90200 3500  | true
+            """)
+    void only_a_restore_that_has_served_replaces_a_higher_revision(
+            String name, String one, String other, boolean hasServed) {
+        assertEquals(hasServed, CopyOrder.hasServedSinceRestore(position(one), position(other)));
     }
 }

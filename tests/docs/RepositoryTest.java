@@ -293,11 +293,11 @@ public class RepositoryTest {
     @ValueSource(classes = {SnapshotAll.class, VerifyQuorumVolumes.class, FixTags.class, RestoreVolume.class,
         PruneSnapshots.class, VerifySnapshots.class, CopySnapshots.class, Scheduled.class,
         InspectSnapshot.class, Recover.class})
-    void a_script_has_no_mutable_field_but_its_options_and_its_view(Class<?> script) {
+    void a_script_has_no_mutable_field_but_its_options_and_what_it_prints(Class<?> script) {
         assertEquals(List.of(), Stream.of(script.getDeclaredFields())
                 .filter(field -> !Modifier.isFinal(field.getModifiers()))
                 .filter(field -> field.getAnnotations().length == 0) // picocli sets the annotated ones
-                .map(Field::getName).filter(name -> !name.equals("view")).toList());
+                .map(Field::getName).filter(name -> !name.matches("view|findings")).toList());
     }
 
     @ParameterizedTest

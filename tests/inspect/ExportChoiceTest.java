@@ -201,6 +201,7 @@ class ExportChoiceTest {
     void an_earlier_export_with_more_writes_is_restored() throws Exception {
         String earlier = "0-kept-" + inHours(1) + "-950000";
         World world = with(earlier, backupOf(toFolder(lagging)));
+        world = with(world, "0-kept-" + inHours(2) + "-950000", earlyBackup);
 
         assertRestores(earlier, toS3(with(world, inHours(-1) + "-000001", earlyBackup), stale));
     }

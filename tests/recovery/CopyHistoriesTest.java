@@ -169,5 +169,8 @@ class CopyHistoriesTest extends ModelFixture {
                         .list("--etcd", "main")
                         .texts("recovery_points", "name");
         assertEquals(List.of(export, ModelOutage.timeOf(5) + "-000001"), names);
+        String advice = outage.account.harness().with(outage.variables).verify().shown();
+        assertTrue(advice.contains("Otherwise it is S3 backup " + names.get(1)), advice);
+        assertTrue(advice.contains("The export " + export + " may be newer"), advice);
     }
 }

@@ -47,7 +47,9 @@ class StrayFilesTest {
                     true                                                        |
                     cp $m/snap/db $m/snap/1.snap.db; cp $m/snap/db $m/snap/tmp1 |
                     cp $m/wal/0-0.wal $m/wal/0-0.wal.broken                     |
-                    for d in etcd-ops data-trashcan lost+found; do cp -r data $d; done |
+                    mkdir etcd-ops; for d in etcd-ops/staged etcd-ops/damaged-1 data-trashcan lost+found; do cp -r data $d; done |
+                    mkdir -p etcd-ops/old; mv data etcd-ops/old                 | etcd-ops/old/data/token/member
+                    cp -r $m old; touch -d 2020-01-01 old/*/*; for n in $(seq 101); do echo x >$m/wal/$n.wal; done | old
                     head -c 99999 /dev/zero >notes.txt                          |
                     rm -r state pki                                             |
                     mkdir old; mv data pki state old                            | old/data/token/member

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Watches a cluster through all runs of recover, and fails the test if one breaks a promise of
- * docs/design.md. It knows what the operator has read and typed, and shares no code with recover.
+ * docs/design.md and CONTRIBUTING.md. It knows what the operator has read and typed, and shares no
+ * code with recover.
  */
 public final class ClusterWatcher {
     /** The keys that a client writes during a run begin with this. */

@@ -82,8 +82,14 @@ public final class Audit {
 
     private long readsInSeriesOf(Item item) {
         return items.stream()
-                .filter(other -> other.isInSeriesWith(item) && !known.of(other.name()).isEmpty())
+                .filter(other -> other.isInSeriesWith(item) || isByHand(other) && isByHand(item))
+                .filter(other -> !known.of(other.name()).isEmpty())
                 .count();
+    }
+
+    /** An export or a kept copy. */
+    private static boolean isByHand(Item item) {
+        return item.is(Item.Type.S3_BACKUP) && !item.isPeriodicBackup();
     }
 
     /** Events are worth no wait and no question, as long as any copy of them can be used. */

@@ -93,9 +93,7 @@ public final class Histories {
      */
     boolean showsQuorum(DataCopy backup) {
         boolean hasDataOfMember =
-                copies.stream()
-                        .filter(copy -> copy.isOfMember() && !copy.hasHigherRevisionThan(backup))
-                        .anyMatch(member -> member.includes(backup));
+                copies.stream().anyMatch(copy -> copy.isOfMember() && copy.hasSameWritesAs(backup));
         boolean mayBeOfLoneMember = quorum > 1 && backup.isBeforeEtcd35() && hasDataOfMember;
         return backup.isBackupByManager() && !mayBeOfLoneMember;
     }

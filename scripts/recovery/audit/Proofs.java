@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The only reasons for which a copy leaves the list. docs/design.md explains each. */
+/** The only reasons for which a copy leaves the list. CONTRIBUTING.md explains each. */
 final class Proofs {
     /** A backup is named once it is streamed (etcd-manager v3.0.20260707, pkg/backup/vfs.go). */
     private static final Duration BACKUP_TAKES = Duration.ofMinutes(5);

@@ -112,7 +112,7 @@ record CopiesOutOfReach(Observation now, Choice choice) {
             }
         }
         for (MemberDisk disk : now.disks(etcd())) {
-            strays(disk, copy -> copy.writtenAt().isBefore(born)).ifPresent(list::add);
+            strays(disk, copy -> !copy.writtenAt().isAfter(born)).ifPresent(list::add);
         }
         return list;
     }
@@ -133,7 +133,7 @@ record CopiesOutOfReach(Observation now, Choice choice) {
                                 disk.nodeId(),
                                 finding(copies));
         String hint =
-                "To use them, move them back, and run recover again. To inspect them, see runbooks/restore-troubleshooting.md, Files in another folder";
+                "To inspect or use them, see runbooks/restore-troubleshooting.md, Files in another folder";
         return Optional.of(
                 ListedCopy.ofStray(
                         etcd(),

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * Files decide, logs explain. A member is damaged if its files fail a check, or if etcd does not
- * start from a copy of them.
+ * start from a copy of them. Its volume is probed first, because a file that cannot be read is not
+ * a damaged file.
  */
 record Damage(NodeMember member, NodeVolume volume) {
     /**

@@ -127,14 +127,19 @@ public record DataCopy(
         return compares(other, Position::hasHigherRevisionThan);
     }
 
+    /** A member's log can have more entries than a backup of the same writes. */
+    public boolean hasSameWritesAs(DataCopy other) {
+        long highest = position.map(at -> at.highestRevision().orElse(revision())).orElse(0L);
+        return includes(other) && (other.includes(this) || highest == other.revision());
+    }
+
     public boolean isRestored() {
         return position.filter(Position::isRestored).isPresent();
     }
 
     /** Whether it has served since a restore by hand that replaced the other's history. */
     public boolean hasServedSinceRestoreOver(DataCopy other) {
-        return compares(
-                other, (own, its) -> own.hasHadLeader() && CopyOrder.isRestoredAfter(own, its));
+        return compares(other, CopyOrder::hasServedSinceRestore);
     }
 
     /** False if either position is unknown. */

@@ -9,7 +9,8 @@ import java.util.Set;
 
 /**
  * A question that a running etcd has not answered in time, and need not be waited for again. It is
- * still asked briefly. Without a {@link Reason}, a member always gets the full time.
+ * still asked briefly. Without a {@link Reason}, a member always gets the full time. On a failed
+ * volume, it gets that again before a step changes anything.
  */
 public record Silence(String node, String etcd, String process, Question question, Reason reason) {
     /** In the order of {@code describe_service} in {@code runbooks/on-a-node.sh}. */
