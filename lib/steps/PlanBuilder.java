@@ -124,6 +124,11 @@ final class PlanBuilder {
         return steps;
     }
 
+    boolean hasInspectionStep() {
+        return steps.stream()
+                .anyMatch(step -> step instanceof CommandStep.Verify verify && verify.inspects());
+    }
+
     PlanningState state() {
         return state;
     }

@@ -54,27 +54,30 @@ public final class RecoveryPlanner {
         // EC2 does not show that a restart is due, so no wait may come before it.
         boolean restarts = plan.steps().addAll(afterRetag);
         Question.ofStuckAttachments(plan.selected()).ifPresent(plan::endWith);
-        Optional<Step> wait =
-                restarts ? Optional.empty() : new InspectionSteps(plan).waitForAttachments(done);
+        Optional<Step> wait = restarts ? Optional.empty() : new AttachmentWait(plan).after(done);
+        CheckSteps checks = new CheckSteps(plan);
         while (!plan.isHealthy() && !plan.hasEnded() && plan.steps().size() < maxSteps) {
             if (!addNextStep(plan)) {
                 boolean isTooNarrow = new NodeSteps(plan).waitsForUnselectedEtcd();
-                plan.endWith(isTooNarrow ? new InspectionSteps(plan).verifyAll() : plan.question());
+                plan.endWith(isTooNarrow ? checks.verifyAll() : plan.question());
             }
         }
         stopped.removeAll(plan.selected().stream().map(EtcdCluster::etcd).toList());
         if (!stopped.isEmpty() && !plan.hasEnded()) {
             // The API servers stay down until that etcd cluster is started too.
-            plan.endWith(new InspectionSteps(plan).verifyAll());
+            plan.endWith(checks.verifyAll());
         }
         if (wait.isPresent() && !plan.steps().isEmpty() && !onlyStarts(plan.steps().get(0))) {
             plan.steps().add(0, wait.get());
         }
-        InspectionSteps data = new InspectionSteps(plan);
         Optional<Step> followUp = new AfterRestore(state, plan).followUp();
         List<VolumeSummary> volumes = inQuestion(state, plan.steps());
         return new Recovery(
-                plan.steps(), data.recheck(), data.inspectOtherToolsSnapshots(), followUp, volumes);
+                plan.steps(),
+                checks.recheck(),
+                checks.inspectOtherToolsSnapshots(),
+                followUp,
+                volumes);
     }
 
     /**
@@ -132,8 +135,8 @@ public final class RecoveryPlanner {
         NodeSteps nodes = new NodeSteps(plan);
         List<BooleanSupplier> rules =
                 List.of(
-                        data::save,
-                        data::inspect,
+                        data::addSaveIfNeeded,
+                        data::addStepsForSuspects,
                         spares::retire,
                         spares::detach,
                         tags::fixTags,
@@ -148,7 +151,7 @@ public final class RecoveryPlanner {
                         new RestoreSteps(plan, false)::rollBack,
                         nodes::start,
                         new RestoreSteps(plan, true)::restore,
-                        data::inspectBeforeAsking);
+                        data::addInspectionBeforeQuestion);
         for (BooleanSupplier step : rules) {
             if (step.getAsBoolean()) {
                 return true;
