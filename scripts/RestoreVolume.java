@@ -40,6 +40,7 @@ import report.Outcome;
 import report.Report;
 
 import restore.Restore;
+import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.VolumeSpec.Wish;
 
@@ -52,8 +53,10 @@ import store.BackupStores;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Replaces lost or unwanted volumes with new ones from snapshots. It deletes nothing. */
 @Command(
@@ -188,7 +191,6 @@ public final class RestoreVolume extends ReportingCommand {
                     "roll back this restore: remove the discovery tags from its new volumes, and restore all tags of the old ones")
     private String rollback;
 
-    // RestorePlanner finds the next four by their names.
     @Option(
             names = "--accept-skew",
             description =
@@ -266,7 +268,23 @@ public final class RestoreVolume extends ReportingCommand {
                 Optional.ofNullable(snapshot),
                 Optional.ofNullable(member),
                 stage,
-                wish);
+                wish,
+                overrides());
+    }
+
+    private Set<GuardOverride> overrides() {
+        Set<GuardOverride> given = EnumSet.allOf(GuardOverride.class);
+        given.removeIf(override -> !isGiven(override));
+        return given;
+    }
+
+    private boolean isGiven(GuardOverride override) {
+        return switch (override) {
+            case ACCEPT_SKEW -> acceptsSkew;
+            case INTO_LIVE_QUORUM -> entersLiveQuorum;
+            case DISCARD_SURVIVORS -> discardsSurvivors;
+            case FOR_REBUILD -> isForRebuild;
+        };
     }
 
     @Override

@@ -28,13 +28,16 @@ public final class RestorePlanner {
     /**
      * What the operator has asked for. Without a set or a member, the latest restorable set is
      * proposed. A member without a snapshot gets an empty volume.
+     *
+     * @param overrides the safety checks that the operator has disabled
      */
     public record Request(
             Optional<String> set,
             Optional<String> snapshot,
             Optional<String> member,
             Stage stage,
-            VolumeSpec.Wish wish) {
+            VolumeSpec.Wish wish,
+            Set<GuardOverride> overrides) {
         boolean isEmptyVolume() {
             return member.isPresent() && snapshot.isEmpty();
         }
@@ -60,7 +63,7 @@ public final class RestorePlanner {
                 new Proposals.Options(
                         ops.scope().generation(),
                         request.wish(),
-                        overrides(ops),
+                        request.overrides(),
                         inspection::proof);
         sets = SnapshotSets.withOtherTools(cluster, facts, request.set());
         set =
@@ -74,12 +77,6 @@ public final class RestorePlanner {
                                                         sets.stream().map(SnapshotSet::set)));
         member = request.member().map(typed -> ops.names().member(typed, facts, cluster));
         snapshot = request.snapshot().map(this::find);
-    }
-
-    private static Set<GuardOverride> overrides(Context ops) {
-        Set<GuardOverride> given = new TreeSet<>(List.of(GuardOverride.values()));
-        given.removeIf(override -> !ops.invocation().has(override.option()));
-        return given;
     }
 
     private Snapshot find(String id) {
@@ -115,11 +112,6 @@ public final class RestorePlanner {
 
     Request request() {
         return request;
-    }
-
-    /** The safety checks that the operator has disabled. */
-    Set<GuardOverride> overrides() {
-        return options.overrides();
     }
 
     /** All snapshot sets of the cluster, latest first. */

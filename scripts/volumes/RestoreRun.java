@@ -113,7 +113,7 @@ public final class RestoreRun {
             report.next(ops.commands().withStore(goBack));
         }
         boolean namesNoSource = set.isEmpty() && planner.request().member().isEmpty();
-        if (namesNoSource && planner.overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
+        if (namesNoSource && planner.request().overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
             askForSet(proposal);
         }
         Restore restore =
@@ -216,7 +216,7 @@ public final class RestoreRun {
     /** Warns of disabled safety checks, of lost writes, and of settings and tags that differ. */
     public void reportRisks(Restore restore) {
         report.restore(restore.id());
-        for (GuardOverride override : planner.overrides()) {
+        for (GuardOverride override : planner.request().overrides()) {
             if (override != GuardOverride.FOR_REBUILD) {
                 String summary =
                         override.option()
