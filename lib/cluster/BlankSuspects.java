@@ -14,12 +14,12 @@ import java.util.Set;
  * lost one, and a node formats it. Only its data shows that for certain. Otherwise, older snapshots
  * and the other members' volumes are the evidence.
  */
-final class BlankSuspects {
+public final class BlankSuspects {
     /**
      * One {@code kops update} creates all volumes of a new cluster, and repeats a failed task for
      * ten minutes.
      */
-    static final Duration ONE_RUN = Duration.ofHours(1);
+    public static final Duration ONE_RUN = Duration.ofHours(1);
 
     /** Why a volume may be blank. */
     enum Suspicion {

@@ -1,5 +1,6 @@
 package inventory;
 
+import cluster.BlankSuspects;
 import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Times;
@@ -7,7 +8,6 @@ import cluster.Volume;
 
 import sets.SnapshotSet;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,9 +23,6 @@ import java.util.Optional;
  * @param successors the new volumes, if they still exist in this region
  */
 public record Replacement(SnapshotSet last, Optional<SnapshotSet> next, List<Volume> successors) {
-    /** One kops update creates all missing volumes. Members that take turns need longer. */
-    private static final Duration AT_ONCE = Duration.ofHours(1);
-
     /**
      * Newest first.
      *
@@ -84,7 +81,7 @@ public record Replacement(SnapshotSet last, Optional<SnapshotSet> next, List<Vol
                         .toList();
         for (int n = times.size() - quorum; n >= 0; n--) {
             Instant complete = times.get(n + quorum - 1);
-            if (complete.isBefore(times.get(n).plus(AT_ONCE))) {
+            if (complete.isBefore(times.get(n).plus(BlankSuspects.ONE_RUN))) {
                 return Optional.of(complete);
             }
         }

@@ -98,7 +98,7 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
                 SnapshotRecord.of(snapshot).membership().ifPresent(of -> {
                     owners.putIfAbsent(volume, of);
                     partlyKept.add(of.etcd() + " " + setOf(snapshot));
-                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !isCopy(snapshot)) {
+                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !isCopyByAnyTool(snapshot)) {
                         latest.merge(of, snapshot.startAt(), (one, other) -> one.isAfter(other) ? one : other);
                     }
                 });
@@ -107,8 +107,8 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
                     owners.putIfAbsent(claim.volume().id(), new Membership(etcd.etcd(), claim.member()))));
         }
 
-        /** After a failover, copies of the old region's cluster may go on arriving. */
-        private static boolean isCopy(Snapshot snapshot) {
+        /** After a failover, copies of the old region's cluster may go on arriving, and not only from copy-snapshots. */
+        private static boolean isCopyByAnyTool(Snapshot snapshot) {
             return snapshot.tags().containsKey(OwnTags.SOURCE_START_AT) || SnapshotRecord.hidesItsAge(snapshot);
         }
 

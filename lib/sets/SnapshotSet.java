@@ -109,13 +109,20 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         return archived ? Verdict.ARCHIVED : Verdict.RESTORABLE;
     }
 
-    /** Whether a restore could bring a quorum back, even if the other members have no snapshot. */
+    /**
+     * Whether a quorum of the members have a completed snapshot with data of a known age. Unlike
+     * {@link SnapshotSets#mayBringQuorum}, it allows two volumes for one member.
+     */
     public boolean hasCompletedQuorum() {
-        long members = parts.stream()
-                .filter(p -> p.snapshot.isCompleted())
-                .filter(p -> !SnapshotRecord.isMaybeEmpty(p.snapshot) && !SnapshotRecord.hidesItsAge(p.snapshot))
+        long members = parts.stream().filter(p -> isCompletedWithData(p.snapshot))
                 .map(Part::member).filter(membersExpected::contains).distinct().count();
         return members >= quorum() && !isMarked();
+    }
+
+    private static boolean isCompletedWithData(Snapshot snapshot) {
+        boolean hasData = !SnapshotRecord.isMaybeEmpty(snapshot);
+        boolean isDated = !SnapshotRecord.hidesItsAge(snapshot);
+        return snapshot.isCompleted() && hasData && isDated;
     }
 
     /** The set as it will be if EC2 completes its pending snapshots. */

@@ -113,6 +113,10 @@ public final class SnapshotSets {
         return List.copyOf(newest.values());
     }
 
+    /**
+     * Whether the set has snapshots of a quorum, and of only one volume per member. Unlike {@link
+     * SnapshotSet#hasCompletedQuorum}, it counts pending and failed snapshots too.
+     */
     public static boolean mayBringQuorum(SnapshotSet set) {
         if (set.membersExpected().isEmpty() || set.isMarked() || set.isMaybeEmpty()) {
             return false;

@@ -77,7 +77,7 @@ public record SetToCopy(List<SnapshotSet> parts) {
     boolean isUsable() {
         return parts.stream().anyMatch(p -> p.etcd().equals("main") && p.hasCompletedQuorum())
                 && parts.stream().noneMatch(SnapshotSet::isMarked)
-                && snapshots().stream().noneMatch(s -> s.isPending() || s.tier().equals("archive"));
+                && snapshots().stream().noneMatch(s -> s.isPending() || s.isArchived());
     }
 
     /** Whether it has a snapshot that has not failed of each member of which the other has one. */

@@ -135,7 +135,7 @@ public record UnreadVolumes(String etcd, Observation now, Knowledge known) {
                     .because(ListedCopy.Obstacle.DENIED);
         }
         if (snapshot.filter(Snapshot::isCompleted).isPresent()) {
-            boolean isArchived = !snapshot.get().tier().equals("standard");
+            boolean isArchived = snapshot.get().isArchived();
             return unread.apply(its + (isArchived ? " is archived." : " is damaged."))
                     .asAnnounced();
         }

@@ -178,7 +178,7 @@ final class KeptReadings {
                         .map(Handover.Entry::facts)
                         .orElse(new OfSnapshot[0])) {
             Snapshot snapshot = existing.get(kept.id);
-            if (snapshot != null && snapshot.tier().equals("standard")) {
+            if (snapshot != null && !snapshot.isArchived()) {
                 SnapshotRecord tags = SnapshotRecord.of(snapshot);
                 all.add(
                         new Inspected(

@@ -120,7 +120,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
 
     private static boolean isAvailable(Snapshot snapshot) {
         return snapshot.isCompleted()
-                && snapshot.tier().equals("standard")
+                && !snapshot.isArchived()
                 && !SnapshotRecord.isMarked(snapshot)
                 && !SnapshotRecord.hidesItsAge(snapshot);
     }
