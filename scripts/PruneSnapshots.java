@@ -158,6 +158,7 @@ public final class PruneSnapshots extends ReportingCommand {
     protected Outcome run(Context ops) {
         ops.session().connection().backoff().retryFor(timeout == null ? DEFAULT_RETRY : timeout);
         keep.ambiguity().ifPresent(ops.report()::add);
+        ops.report().allowClusterWithoutVolumes();
 
         // The case says which snapshot sets stay, and when nothing may be deleted at all.
         PruningCase chosen = chooseCase(ops);

@@ -39,7 +39,7 @@ record ExpectedProblems(Report report) {
         if (isRestore && problem.is(ProblemCode.CLUSTER_UNSEEN)) {
             return withoutVolumes(problem);
         }
-        if (problem.is(ProblemCode.CLUSTER_UNSEEN) && report.command().equals("prune-snapshots")) {
+        if (problem.is(ProblemCode.CLUSTER_UNSEEN) && report.allowsClusterWithoutVolumes()) {
             return note(problem, problem.summary());
         }
         boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());

@@ -50,6 +50,7 @@ public final class Report {
     private String restore = "";
     private Duration took = Duration.ZERO;
     private String qualifier = "";
+    private boolean allowsClusterWithoutVolumes;
     private Optional<Problem> cause = Optional.empty();
     private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
@@ -181,6 +182,15 @@ public final class Report {
     /** Adds words to the headline, if the outcome alone would mislead. */
     public synchronized void qualify(String words) {
         qualifier = words;
+    }
+
+    /** Makes it only a note that the cluster has no volumes, if the command succeeds. */
+    public synchronized void allowClusterWithoutVolumes() {
+        allowsClusterWithoutVolumes = true;
+    }
+
+    synchronized boolean allowsClusterWithoutVolumes() {
+        return allowsClusterWithoutVolumes;
     }
 
     /** Replaces the names of runbooks and docs in the hints by their paths for this user. */

@@ -116,7 +116,8 @@ public record ReportView(Report report, boolean isVerbose) {
     public List<Rows> found() {
         List<Rows> all = found(true, problems());
         boolean isNo = report.outcome().exitCode() == Outcome.REFUSED.exitCode();
-        return isVerbose || !isNo || fits(all) ? all : shortened();
+        boolean showsEverything = isVerbose || !isNo;
+        return showsEverything || fits(all) ? all : shortened();
     }
 
     /**

@@ -62,29 +62,28 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
         Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
         List<Step> steps = recovery.steps();
         Optional<PendingWait> wait = PendingWait.among(steps, state).filter(this::isWanted);
+        int due = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
         List<WayStep> way = new ArrayList<>();
         if (wait.isPresent()) {
             way.addAll(describe(wait.get().before(), List.of(), cluster, store));
             way.add(describe(wait.get().pending()));
+            suggestFirst(due, way);
         } else {
             way.addAll(describe(steps, recovery.inQuestion(), cluster, store));
-        }
-        int due = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
-        way.stream().limit(due).forEach(step -> report.next(step.line()));
-        if (wait.isEmpty()) {
+            suggestFirst(due, way);
             recovery.aid().ifPresent(step -> report.next(line(step, cluster, store)));
-            way.addAll(
-                    describe(
-                            recovery.followUp().stream().toList(),
-                            recovery.inQuestion(),
-                            cluster,
-                            store));
+            List<Step> followUp = recovery.followUp().stream().toList();
+            way.addAll(describe(followUp, recovery.inQuestion(), cluster, store));
         }
         report.recovery().addSteps(way);
         if (!way.isEmpty()) {
             report.recovery().recheck(line(recovery.recheck(), cluster, store));
         }
         return recovery;
+    }
+
+    private void suggestFirst(int count, List<WayStep> way) {
+        way.stream().limit(count).forEach(step -> report.next(step.line()));
     }
 
     /** An operator who names another set has decided not to wait. */
