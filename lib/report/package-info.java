@@ -2,12 +2,15 @@
 //SOURCES ChangeSection.java
 //SOURCES Console.java
 //SOURCES ExpectedProblems.java
+//SOURCES Finding.java
 //SOURCES Foreseen.java
 //SOURCES HelpLayout.java
+//SOURCES HintRows.java
 //SOURCES Launcher.java
 //SOURCES NextRows.java
 //SOURCES Outcome.java
 //SOURCES ProblemRows.java
+//SOURCES ProblemSelection.java
 //SOURCES ProgressBar.java
 //SOURCES RecoverySection.java
 //SOURCES RecoveryView.java
