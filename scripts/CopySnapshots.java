@@ -25,6 +25,7 @@ import cluster.Problem;
 
 import command.ClusterOptions;
 import command.Context;
+import command.DurationForm;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -107,7 +108,7 @@ public final class CopySnapshots extends ReportingCommand {
     @Option(
             names = "--within",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "0s",
             description =
                     "have EC2 complete each copy within this time, a multiple of 15m up to 48h; costs extra")
@@ -126,7 +127,7 @@ public final class CopySnapshots extends ReportingCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "12h",
             description =
                     "exit 21 if a copy does not complete (with --no-wait: start) within this time (default: ${DEFAULT-VALUE})")

@@ -32,6 +32,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
 import command.Context;
+import command.DurationForm;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -112,7 +113,7 @@ public final class PruneSnapshots extends ReportingCommand {
     @Option(
             names = "--max-age",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "26h",
             description =
                     "refuse if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
@@ -134,7 +135,7 @@ public final class PruneSnapshots extends ReportingCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             description =
                     "retry throttled calls for this long, and do not start deleting a snapshot set that would take longer "
                             + "(default: retry for 1h; no other limit)")

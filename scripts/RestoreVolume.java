@@ -25,6 +25,7 @@ import command.ClusterOptions;
 import command.ClusterState;
 import command.CommandLines.FailedVolumes;
 import command.Context;
+import command.DurationForm;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -172,7 +173,7 @@ public final class RestoreVolume extends ReportingCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "5m",
             description =
                     "how long to wait for a volume to become available (default: ${DEFAULT-VALUE})")

@@ -14,8 +14,8 @@ package scripts;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import command.TextForm;
 import command.Typed;
+import command.TypedVariables;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -192,7 +192,7 @@ public final class Scheduled implements Callable<Integer> {
     }
 
     public static int run(String[] typed, Console around) {
-        Console console = around.with(TextForm.TypedVariables.meant(around.env()));
+        Console console = around.with(TypedVariables.meant(around.env()));
         CommandLine line = new CommandLine(new Scheduled(console));
         line.setExecutionExceptionHandler(new WriteErrors(console));
         return console.run(

@@ -20,6 +20,8 @@ import cluster.Facts;
 
 import command.ClusterOptions;
 import command.Context;
+import command.DurationForm;
+import command.KeepTime;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -72,7 +74,7 @@ public final class SnapshotAll extends ReportingCommand {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "1h",
             description =
                     "exit 21 if EC2 has not started or completed every snapshot within this time (default: ${DEFAULT-VALUE})")
@@ -90,7 +92,7 @@ public final class SnapshotAll extends ReportingCommand {
     @Option(
             names = "--max-skew",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             description =
                     "exit 21 if snapshot start times differ by more than this, such as 2s (default: warn above 10s)")
     private Duration maxSkew;
@@ -106,10 +108,10 @@ public final class SnapshotAll extends ReportingCommand {
     @Option(
             names = "--keep-for",
             paramLabel = "DURATION",
-            converter = TextForm.KeepTime.Form.class,
+            converter = KeepTime.Form.class,
             description =
                     "protect the snapshot set from prune-snapshots for this long from now, such as 30d")
-    private TextForm.KeepTime keepFor;
+    private KeepTime keepFor;
 
     @Override
     protected void checkUsage(Context ops) {

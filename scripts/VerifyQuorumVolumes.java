@@ -25,6 +25,7 @@ import command.ClusterOptions;
 import command.ClusterState;
 import command.CommandLines.FailedVolumes;
 import command.Context;
+import command.DurationForm;
 import command.ReportingCommand;
 import command.TextForm;
 
@@ -80,7 +81,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "0s",
             description = "wait up to this long for every etcd cluster to become healthy")
     private Duration wait;

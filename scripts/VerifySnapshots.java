@@ -29,9 +29,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
 import command.Context;
+import command.DurationForm;
 import command.OutputFile;
 import command.ReportingCommand;
-import command.TextForm;
 
 import data.EtcdPrograms.EtcdOptions;
 import data.Workplace;
@@ -97,7 +97,7 @@ public final class VerifySnapshots extends ReportingCommand {
     @Option(
             names = "--max-age",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "26h",
             description =
                     "exit 20 if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
@@ -106,7 +106,7 @@ public final class VerifySnapshots extends ReportingCommand {
     @Option(
             names = "--max-backup-age",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             description =
                     "exit 20 if etcd-manager's latest S3 backup is older than this, missing or unusable, or if etcd-cluster-created "
                             + "is missing or expires within 30 days; needs a state store (default: warn above 2h)")
@@ -115,7 +115,7 @@ public final class VerifySnapshots extends ReportingCommand {
     @Option(
             names = "--max-skew",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             description =
                     "exit 21 if snapshot start times differ by more than this, such as 2s (default: warn above 10s)")
     private Duration maxSkew;

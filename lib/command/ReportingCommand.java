@@ -186,7 +186,7 @@ public abstract class ReportingCommand {
 
     public final int run(String[] typed, Console around) {
         CommandLine line = new CommandLine(this).setExpandAtFiles(false);
-        console = ClusterOptions.of(spec).isPresent() ? around.with(TextForm.TypedVariables.meant(around.env())) : around;
+        console = ClusterOptions.of(spec).isPresent() ? around.with(TypedVariables.meant(around.env())) : around;
         String[] args = Typed.Words.meant(line.getCommandSpec(), typed);
         stop.goBy(Clock.of(console.time()));
         invocation = new Invocation(spec, args, console.env());

@@ -1,21 +1,12 @@
 package command;
 
-import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import aws.AwsSettings;
-import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -247,171 +238,6 @@ public abstract class TextForm implements ITypeConverter<String> {
     public static final class RestoreName extends TextForm {
         public RestoreName() {
             super("[A-Za-z0-9][A-Za-z0-9._-]{0,150}\\.\\d{1,6}", "is not a restore ID such as 20261121T020304Z-7f3a.1");
-        }
-    }
-
-    /**
-     * The form of durations in options: {@code 90s}, {@code 15m}, {@code 26h}, {@code 7d}, and as people write them: {@code 1h30m},
-     * {@code 26 hours}, {@code PT26H}. A capital M alone may mean months, so it is not taken.
-     */
-    public static final class DurationForm implements ITypeConverter<Duration>, Typed.Form {
-        private static final Pattern SHORT = Pattern.compile("\\d{1,9}(ms|s|m|h|d)");
-        /** Durations of ISO 8601, in which a month is no M behind the T. */
-        private static final Pattern ISO = Pattern.compile("(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
-                + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
-        private static final Pattern WORDS = Pattern.compile("(?=.)" + part("(?i:w|weeks?)") + part("(?i:d|days?)")
-                + part("(?i:h|hrs?|hours?)") + part("(?:m|(?i:mins?|minutes?))") + part("(?i:s|secs?|seconds?)") + part("ms"));
-
-        /** What the groups of both patterns count. */
-        private static final List<Duration> UNITS = List.of(Duration.ofDays(7), Duration.ofDays(1), Duration.ofHours(1),
-                Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofMillis(1));
-        private static final List<String> NAMES = List.of("w", "d", "h", "m", "s", "ms");
-
-        private static String part(String unit) {
-            return "(?:(\\d{1,9})[\\s\\p{Z}]*" + unit + "(?![A-Za-z])(?:[,\\s\\p{Z}]|and )*)?";
-        }
-
-        /** Such as 1.5h. With more digits the point may part thousands. */
-        private static final Pattern DECIMAL = Pattern.compile("(\\d{1,6}\\.\\d{1,2})([\\s\\p{Z}]*[A-Za-z]+)");
-
-        @Override
-        public Duration convert(String value) {
-            Matcher decimal = DECIMAL.matcher(value);
-            if (decimal.matches()) {
-                BigDecimal unit = BigDecimal.valueOf(convert("1" + decimal.group(2)).toMillis());
-                return Duration.ofMillis(unit.multiply(new BigDecimal(decimal.group(1))).longValue());
-            }
-            for (Pattern pattern : List.of(WORDS, ISO)) {
-                Matcher form = pattern.matcher(value);
-                if (form.matches()) {
-                    return sum(form);
-                }
-            }
-            throw new TypeConversionException(AwsSettings.shown(value) + " is not a duration such as 90s, 15m, 26h, 1h30m or 7d");
-        }
-
-        private static Duration sum(Matcher form) {
-            Duration sum = Duration.ZERO;
-            for (int n = 0; n < UNITS.size(); n++) {
-                String number = form.group(n + 1);
-                if (number != null && !number.isEmpty()) {
-                    sum = sum.plus(UNITS.get(n).multipliedBy(Long.parseLong(number)));
-                }
-            }
-            return sum;
-        }
-
-        /** In the short form, which every version takes. */
-        @Override
-        public List<String> meant(String typed) {
-            if (SHORT.matcher(typed).matches()) {
-                return List.of(typed);
-            }
-            String bare = Typed.bare(typed).replaceFirst("^\\+", "");
-            for (String text : List.of(bare, bare.replaceFirst("\\.$", ""))) {
-                try {
-                    return List.of(shortest(convert(text)));
-                } catch (TypeConversionException other) {
-                    continue;
-                }
-            }
-            return List.of(typed);
-        }
-
-        public static String shortest(Duration duration) {
-            int unit = 1; // the short form has no weeks
-            while (duration.toMillis() % UNITS.get(unit).toMillis() != 0) {
-                unit++;
-            }
-            return duration.toMillis() / UNITS.get(unit).toMillis() + NAMES.get(unit);
-        }
-    }
-
-    /**
-     * How long snapshots are kept. In restic's retention flags, {@code 7m} means seven months.
-     *
-     * @param duration     with {@code m} read as minutes
-     * @param mayBeMonths  whether it was typed as {@code 1m} to {@code 24m}
-     */
-    public record KeepTime(Duration duration, boolean mayBeMonths) {
-        private static final Pattern MINUTES_OR_MONTHS = Pattern.compile("\\+?0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m\\.?");
-
-        public static final class Form implements ITypeConverter<KeepTime>, Typed.Form {
-            @Override
-            public KeepTime convert(String value) {
-                return new KeepTime(new DurationForm().convert(value), MINUTES_OR_MONTHS.matcher(value).matches());
-            }
-
-            /** Every command line that we print says again what was typed. */
-            @Override
-            public List<String> meant(String typed) {
-                String text = new DurationForm().meant(typed).get(0);
-                boolean becameAmbiguous = MINUTES_OR_MONTHS.matcher(text).matches() && !MINUTES_OR_MONTHS.matcher(Typed.bare(typed)).matches();
-                return List.of(becameAmbiguous ? text + "in" : text);
-            }
-        }
-
-        /** It covers both readings, whichever months these are. */
-        public Duration longest() {
-            return mayBeMonths ? Duration.ofDays(31 * duration.toMinutes()) : duration;
-        }
-
-        /** @param taken what the command goes on with */
-        public Optional<Problem> ambiguity(String option, Duration taken) {
-            long count = duration.toMinutes();
-            String summary = "%s %dm could mean %s or %s. It is read as %s.".formatted(option, count, Plural.of(count, "minute"),
-                    Plural.of(count, "month"), inWords(taken));
-            String hint = "write %s %dmin or %s %dd".formatted(option, count, option, 30 * count);
-            return mayBeMonths ? Optional.of(Problem.warning(ProblemCode.UNIT_AMBIGUOUS, "", summary, hint)) : Optional.empty();
-        }
-
-        /** As the value of an option. */
-        public static String unambiguous(Duration duration) {
-            return DurationForm.shortest(duration).replaceFirst("m$", "min");
-        }
-
-        /** Such as "7 minutes". */
-        public static String inWords(Duration duration) {
-            String[] numberAndUnit = DurationForm.shortest(duration).split("(?<=\\d)(?=\\D)");
-            Map<String, String> units = Map.of("d", "day", "h", "hour", "m", "minute", "s", "second", "ms", "millisecond");
-            return Plural.of(Long.parseLong(numberAndUnit[0]), units.get(numberAndUnit[1]));
-        }
-    }
-
-    /**
-     * The variables that name what options name too, as they are meant. A file of variables that is
-     * read by no shell leaves its quotes in the values.
-     */
-    public static final class TypedVariables {
-        private static final Map<String, Typed.Form> NAMES =
-                Map.of(
-                        "KOPS_CLUSTER_NAME", new TextForm.ClusterName(),
-                        "AWS_REGION", new TextForm.Region(),
-                        "AWS_DEFAULT_REGION", new TextForm.Region(),
-                        "AWS_PROFILE", new TextForm.Name(),
-                        "AWS_DEFAULT_PROFILE", new TextForm.Name());
-
-        private static final Pattern PLACES =
-                Pattern.compile("KOPS_STATE_STORE|AWS_ENDPOINT_URL(_\\w+)?|(?i:https?_proxy)");
-
-        private TypedVariables() {}
-
-        /** Variables of other programs stay as they are. */
-        public static Map<String, String> meant(Map<String, String> env) {
-            Map<String, String> meant = new HashMap<>(env);
-            NAMES.forEach((name, form) -> meant.computeIfPresent(name, (n, value) -> one(value, form)));
-            meant.replaceAll(
-                    (name, value) -> PLACES.matcher(name).matches() ? Typed.bare(value) : value);
-            return meant;
-        }
-
-        /** A variable that is set to nothing, or to quotes around nothing, is as good as unset. */
-        private static String one(String value, Typed.Form form) {
-            if (Typed.bare(value).isEmpty()) {
-                return "";
-            }
-            List<String> meant = form.meant(value);
-            return meant.size() == 1 ? meant.get(0) : value;
         }
     }
 }

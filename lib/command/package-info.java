@@ -6,7 +6,9 @@
 //SOURCES ClusterStateLoader.java
 //SOURCES CommandLines.java
 //SOURCES Context.java
+//SOURCES DurationForm.java
 //SOURCES Invocation.java
+//SOURCES KeepTime.java
 //SOURCES NameResolver.java
 //SOURCES Names.java
 //SOURCES OutputFile.java
@@ -14,6 +16,7 @@
 //SOURCES ReportingCommand.java
 //SOURCES TextForm.java
 //SOURCES Typed.java
+//SOURCES TypedVariables.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

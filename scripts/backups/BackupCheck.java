@@ -6,7 +6,7 @@ import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 
-import command.TextForm;
+import command.DurationForm;
 
 import data.Workplace;
 
@@ -254,7 +254,7 @@ public final class BackupCheck {
                                 of,
                                 TimeText.withAge(
                                         newest.found().orElseThrow().at(), report.startedAt()),
-                                TextForm.DurationForm.shortest(newest.maxAge()));
+                                DurationForm.shortest(newest.maxAge()));
         return Optional.of(problem(ProblemCode.STALE_BACKUP, newest.store(), summary));
     }
 

@@ -2,8 +2,8 @@ package scripts.retention;
 
 import cluster.Problem;
 
+import command.KeepTime;
 import command.TextForm;
-import command.TextForm.KeepTime;
 
 import picocli.CommandLine.Option;
 

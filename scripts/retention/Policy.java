@@ -1,6 +1,6 @@
 package scripts.retention;
 
-import command.TextForm.KeepTime;
+import command.KeepTime;
 
 import java.time.Duration;
 import java.time.Instant;

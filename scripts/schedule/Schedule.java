@@ -2,7 +2,7 @@ package scripts.schedule;
 
 import cluster.CommandWords;
 
-import command.TextForm.DurationForm;
+import command.DurationForm;
 
 import scripts.retention.KeepOptions;
 

@@ -2,6 +2,7 @@ package scripts.schedule;
 
 import aws.AwsSettings;
 
+import command.DurationForm;
 import command.TextForm;
 
 import picocli.CommandLine.Mixin;
@@ -64,7 +65,7 @@ public final class ScheduleOptions {
     @Option(
             names = "--interval",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             defaultValue = "1h",
             description =
                     "the time between snapshot sets: "
@@ -75,7 +76,7 @@ public final class ScheduleOptions {
     @Option(
             names = "--max-backup-age",
             paramLabel = "DURATION",
-            converter = TextForm.DurationForm.class,
+            converter = DurationForm.class,
             description =
                     "fail the hourly check if etcd-manager's latest S3 backup is older than this, missing or unusable "
                             + "(default with a state store: 2h)")

@@ -13,7 +13,7 @@ import cluster.SnapshotRecord;
 
 import command.CommandLines;
 import command.Context;
-import command.TextForm.KeepTime;
+import command.KeepTime;
 
 import ec2.Ec2Writer;
 

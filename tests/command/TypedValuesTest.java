@@ -329,6 +329,6 @@ class TypedValuesTest {
                 "ETCD_OPS_LAUNCHER, './jbang', './jbang'"
             })
     void a_variable_is_what_it_means(String name, String set, String meant) {
-        assertEquals(meant, TextForm.TypedVariables.meant(Map.of(name, set)).get(name));
+        assertEquals(meant, TypedVariables.meant(Map.of(name, set)).get(name));
     }
 }

@@ -1,0 +1,110 @@
+package command;
+
+import aws.AwsSettings;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses durations in options: {@code 90s}, {@code 15m}, {@code 26h}, {@code 7d}, and as people
+ * write them: {@code 1h30m}, {@code 26 hours}, {@code PT26H}. A capital M alone may mean months, so
+ * it is rejected.
+ */
+public final class DurationForm implements ITypeConverter<Duration>, Typed.Form {
+    private static final Pattern SHORT = Pattern.compile("\\d{1,9}(ms|s|m|h|d)");
+
+    /** ISO 8601 durations, without months and years. */
+    private static final Pattern ISO =
+            Pattern.compile(
+                    "(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
+                            + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
+
+    private static final Pattern WORDS =
+            Pattern.compile(
+                    "(?=.)"
+                            + part("(?i:w|weeks?)")
+                            + part("(?i:d|days?)")
+                            + part("(?i:h|hrs?|hours?)")
+                            + part("(?:m|(?i:mins?|minutes?))")
+                            + part("(?i:s|secs?|seconds?)")
+                            + part("ms"));
+
+    /** What the groups of both patterns count. */
+    private static final List<Duration> UNITS =
+            List.of(
+                    Duration.ofDays(7),
+                    Duration.ofDays(1),
+                    Duration.ofHours(1),
+                    Duration.ofMinutes(1),
+                    Duration.ofSeconds(1),
+                    Duration.ofMillis(1));
+
+    private static final List<String> NAMES = List.of("w", "d", "h", "m", "s", "ms");
+
+    private static String part(String unit) {
+        return "(?:(\\d{1,9})[\\s\\p{Z}]*" + unit + "(?![A-Za-z])(?:[,\\s\\p{Z}]|and )*)?";
+    }
+
+    /** Such as 1.5h. With more digits the point may be a thousands separator. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("(\\d{1,6}\\.\\d{1,2})([\\s\\p{Z}]*[A-Za-z]+)");
+
+    @Override
+    public Duration convert(String value) {
+        Matcher decimal = DECIMAL.matcher(value);
+        if (decimal.matches()) {
+            BigDecimal unit = BigDecimal.valueOf(convert("1" + decimal.group(2)).toMillis());
+            return Duration.ofMillis(unit.multiply(new BigDecimal(decimal.group(1))).longValue());
+        }
+        for (Pattern pattern : List.of(WORDS, ISO)) {
+            Matcher form = pattern.matcher(value);
+            if (form.matches()) {
+                return sum(form);
+            }
+        }
+        throw new TypeConversionException(
+                AwsSettings.shown(value) + " is not a duration such as 90s, 15m, 26h, 1h30m or 7d");
+    }
+
+    private static Duration sum(Matcher form) {
+        Duration sum = Duration.ZERO;
+        for (int n = 0; n < UNITS.size(); n++) {
+            String number = form.group(n + 1);
+            if (number != null && !number.isEmpty()) {
+                sum = sum.plus(UNITS.get(n).multipliedBy(Long.parseLong(number)));
+            }
+        }
+        return sum;
+    }
+
+    /** In the short form, which every version accepts. */
+    @Override
+    public List<String> meant(String typed) {
+        if (SHORT.matcher(typed).matches()) {
+            return List.of(typed);
+        }
+        String bare = Typed.bare(typed).replaceFirst("^\\+", "");
+        for (String text : List.of(bare, bare.replaceFirst("\\.$", ""))) {
+            try {
+                return List.of(shortest(convert(text)));
+            } catch (TypeConversionException other) {
+                continue;
+            }
+        }
+        return List.of(typed);
+    }
+
+    public static String shortest(Duration duration) {
+        int unit = 1; // the short form has no weeks
+        while (duration.toMillis() % UNITS.get(unit).toMillis() != 0) {
+            unit++;
+        }
+        return duration.toMillis() / UNITS.get(unit).toMillis() + NAMES.get(unit);
+    }
+}
