@@ -1,10 +1,12 @@
 package cluster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes the words of a command so that sh, bash and zsh pass them on unchanged. Names come from
@@ -38,6 +40,11 @@ public final class CommandWords {
     /** An option with its value, to append to a command. */
     public static String option(String name, String value) {
         return " " + quoted(List.of(name, value));
+    }
+
+    /** The words that select these etcd clusters. */
+    public static List<String> selecting(Collection<String> etcds) {
+        return etcds.stream().flatMap(etcd -> Stream.of("--etcd", etcd)).toList();
     }
 
     /** The options that name a member, for a hint. */

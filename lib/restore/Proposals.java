@@ -118,8 +118,7 @@ public final class Proposals {
         if (etcds.size() > 1) {
             return refused(Kind.RESTORE, noCommonSet(first, set), restoreCommand(etcds));
         }
-        List<String> words = new ArrayList<>();
-        first.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+        List<String> words = new ArrayList<>(CommandWords.selecting(first));
         words.addAll(List.of("--set", set));
         return ofSet(choice(first), set, first, stage, words);
     }
@@ -292,7 +291,7 @@ public final class Proposals {
 
     private List<String> restoreCommand(Set<String> etcds, String... source) {
         List<String> words = new ArrayList<>(List.of("restore-volume", "--cluster", cluster));
-        etcds.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+        words.addAll(CommandWords.selecting(etcds));
         words.addAll(List.of(source));
         return words;
     }

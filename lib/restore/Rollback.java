@@ -102,7 +102,7 @@ public final class Rollback {
      */
     public static List<String> options(String restore, Collection<String> etcds) {
         List<String> words = new ArrayList<>(List.of("--rollback", restore));
-        new TreeSet<>(etcds).forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+        words.addAll(CommandWords.selecting(new TreeSet<>(etcds)));
         return words;
     }
 

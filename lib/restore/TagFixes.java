@@ -1,6 +1,7 @@
 package restore;
 
 import cluster.Clusters;
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
@@ -160,7 +161,7 @@ public final class TagFixes {
     private List<String> words() {
         List<String> words = new ArrayList<>(List.of("fix-tags", "--cluster", cluster));
         if (byHand.isEmpty()) {
-            selected.forEach(etcd -> words.addAll(List.of("--etcd", etcd)));
+            words.addAll(CommandWords.selecting(selected));
             return words;
         }
         ByHand named = byHand.get();

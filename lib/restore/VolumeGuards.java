@@ -208,7 +208,10 @@ final class VolumeGuards {
         }
     }
 
-    /** The refusal to remove the tags of a volume that etcd may be using. */
+    /**
+     * The refusal to remove the tags of a volume that etcd may be using. {@code StopFirst} replaces
+     * its hint with one command for all nodes, but only if every holder is a control-plane node.
+     */
     static Problem stillAttached(Volume volume, String description, String instance) {
         String because = "Changing tags does not stop etcd from using it";
         return stillAttached(volume, description, instance, because);
