@@ -148,7 +148,7 @@ public final class FixTags extends ReportingCommand {
 
     /**
      * Reads the cluster's volumes, nodes, snapshots and KMS keys, and the state store. With
-     * --inspect, it also reads the latest snapshot of each volume.
+     * --inspect, it also reads the latest snapshot of each volume. Unlike a restore, it refuses a cluster of which only snapshots or nodes are left.
      */
     private Facts read(Context ops, Set<String> named) {
         Facts seen = ops.session().search().facts(named);

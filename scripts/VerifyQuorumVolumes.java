@@ -27,7 +27,6 @@ import command.CommandLines.FailedVolumes;
 import command.Context;
 import command.DurationForm;
 import command.ReportingCommand;
-import command.TextForm;
 
 import html.JudgementPage;
 
@@ -111,7 +110,8 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
 
     /**
      * Reads the region's etcd volumes, nodes and KMS keys, the snapshots of unhealthy clusters, and
-     * the state store. With --inspect, it also reads the latest snapshot of each volume.
+     * the state store. With --inspect, it also reads the latest snapshot of each volume. Unlike the
+     * commands that change volumes, it may cover a whole fleet.
      */
     private List<ClusterState> read(Context ops, String stateStore) {
         Facts seen = ops.session().search().facts();

@@ -11,6 +11,9 @@ import java.util.Optional;
  * Ends the steps that an operator takes by hand with a wait, if they would go on to restore older
  * data than that of a pending snapshot set. recover waits for such a set by itself.
  *
+ * <p>This is not one of the planner's rules, because recover shares those. A rule could also not
+ * drop an earlier step that stops etcd only for that restore.
+ *
  * @param before the steps that need not wait
  */
 public record PendingWait(List<Step> before, PendingSet pending) {

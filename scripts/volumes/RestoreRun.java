@@ -75,7 +75,7 @@ public final class RestoreRun {
     }
 
     /**
-     * Reads the cluster, and reports what the Recycle Bin has of it.
+     * Reads the cluster, and reports what the Recycle Bin has of it. Unlike fix-tags, it accepts a cluster without volumes.
      *
      * @param isSnapshotNamed an untagged snapshot may be all that is left of a cluster
      */
