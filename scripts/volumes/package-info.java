@@ -8,6 +8,9 @@
 //SOURCES RollbackRun.java
 //SOURCES VolumeChanges.java
 //SOURCES VolumeMaker.java
+//SOURCES VolumeRequests.java
+//SOURCES VolumeTokens.java
+//SOURCES VolumeWait.java
 
 /** The steps of restore-volume. fix-tags applies its plans with {@code VolumeChanges} too. */
 package scripts.volumes;
