@@ -130,11 +130,12 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
         }
         Trashcans trashcans = Trashcans.of(sources, now);
         if (restored.isPresent() && trashcans.isPartial(restored.get())) {
-            Trashcans found = trashcans.withSuccessorsUntil(ClusterIdentity.UNKNOWN);
+            Trashcans found =
+                    trashcans.withSuccessors(trashcans.replacedAt(ClusterIdentity.UNKNOWN));
             return Optional.of(new Reset(found, restored, List.of()));
         }
         if (replacing.isPresent() && !trashcans.areContinuedBy(replacing.get(), now.time())) {
-            Trashcans found = trashcans.withSuccessorsUntil(replacing.get());
+            Trashcans found = trashcans.withSuccessors(trashcans.replacedAt(replacing.get()));
             return Optional.of(new Reset(found, Optional.empty(), List.of()));
         }
         return Optional.empty();

@@ -55,15 +55,13 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
     }
 
     /**
-     * The same as {@link #withSuccessors}, if the present data is known to be another cluster's.
+     * When the present data, which is known to be another cluster's, replaced the cluster's own.
      */
-    Trashcans withSuccessorsUntil(ClusterIdentity present) throws Halt {
-        Optional<Instant> start =
-                own.flatMap(
-                        former ->
-                                startOf(present)
-                                        .or(() -> former.now().oldestDataDirectory(Reset.ETCD)));
-        return withSuccessors(start);
+    Optional<Instant> replacedAt(ClusterIdentity present) {
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        return startOf(present).or(() -> own.get().now().oldestDataDirectory(Reset.ETCD));
     }
 
     /** The cluster can have gone on after its last trashcan, in data that was then deleted. */
