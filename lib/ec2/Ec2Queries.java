@@ -205,16 +205,13 @@ public final class Ec2Queries implements ClusterSearch {
         etcd.forEach(volume -> volume.attachedTo().ifPresent(seen::add));
         // The node of a volume that nobody holds may have moved to another zone. A node may also wait for a volume that is gone.
         boolean mayAnyNodeWait = etcd.stream().anyMatch(Ec2Queries::waitsForNode) || isAnyGone(etcd);
+        boolean needsAllNodes = mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew);
         Map<String, Instance> instances = new HashMap<>();
-        if (coversAllClusters) {
+        if (coversAllClusters || needsAllNodes) {
             instances.putAll(byId(nodes(), Instance::id));
             seen.removeAll(instances.keySet());
         }
         instances.putAll(instances(seen));
-        boolean needsAllNodes = mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew);
-        if (needsAllNodes && !coversAllClusters) {
-            nodes().forEach(node -> instances.putIfAbsent(node.id(), node));
-        }
         Map<String, Snapshot> snapshots = new HashMap<>(known);
         Set<String> unread = new TreeSet<>();
         for (Volume volume : etcd) {
