@@ -2,6 +2,7 @@
 //DESCRIPTION Repair the EBS tags that identify etcd volumes. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/apply/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
@@ -16,9 +17,10 @@
 //SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
 //SOURCES tags/package-info.java
-//SOURCES volumes/package-info.java
 
 package scripts;
+
+import apply.VolumeChanges;
 
 import change.PlanOptions;
 import change.PlanResult;
@@ -50,7 +52,6 @@ import restore.TagFixes;
 
 import scripts.tags.Retirement;
 import scripts.tags.TagRepair;
-import scripts.volumes.VolumeChanges;
 
 import store.BackupStores;
 
@@ -148,7 +149,8 @@ public final class FixTags extends ReportingCommand {
 
     /**
      * Reads the cluster's volumes, nodes, snapshots and KMS keys, and the state store. With
-     * --inspect, it also reads the latest snapshot of each volume. Unlike a restore, it refuses a cluster of which only snapshots or nodes are left.
+     * --inspect, it also reads the latest snapshot of each volume. Unlike a restore, it refuses a
+     * cluster of which only snapshots or nodes are left.
      */
     private Facts read(Context ops, Set<String> named) {
         Facts seen = ops.session().search().facts(named);

@@ -2,6 +2,7 @@
 //DESCRIPTION Restore etcd volumes from a snapshot set. Shows a plan first.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/apply/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java

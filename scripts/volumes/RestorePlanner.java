@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import apply.VolumeChanges;
+
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -21,7 +23,6 @@ import sets.SnapshotSets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Resolves the typed names once, and then proposes the same restore for any facts. */
 public final class RestorePlanner {

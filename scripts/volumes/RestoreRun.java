@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import apply.VolumeChanges;
+
 import change.Lookout;
 import change.PlanOptions;
 import change.PlanResult;
@@ -75,7 +77,8 @@ public final class RestoreRun {
     }
 
     /**
-     * Reads the cluster, and reports what the Recycle Bin has of it. Unlike fix-tags, it accepts a cluster without volumes.
+     * Reads the cluster, and reports what the Recycle Bin has of it. Unlike fix-tags, it accepts a
+     * cluster without volumes.
      *
      * @param isSnapshotNamed an untagged snapshot may be all that is left of a cluster
      */
@@ -113,7 +116,8 @@ public final class RestoreRun {
             report.next(ops.commands().withStore(goBack));
         }
         boolean namesNoSource = set.isEmpty() && planner.request().member().isEmpty();
-        if (namesNoSource && planner.request().overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
+        if (namesNoSource
+                && planner.request().overrides().contains(GuardOverride.DISCARD_SURVIVORS)) {
             askForSet(proposal);
         }
         Restore restore =

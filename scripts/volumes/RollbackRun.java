@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import apply.VolumeChanges;
+
 import change.PlanOptions;
 import change.PlanResult;
 

@@ -6,11 +6,10 @@
 //SOURCES RestoreRun.java
 //SOURCES RestoreValues.java
 //SOURCES RollbackRun.java
-//SOURCES VolumeChanges.java
 //SOURCES VolumeMaker.java
 //SOURCES VolumeRequests.java
 //SOURCES VolumeTokens.java
 //SOURCES VolumeWait.java
 
-/** The steps of restore-volume. fix-tags applies its plans with {@code VolumeChanges} too. */
+/** The steps of restore-volume. */
 package scripts.volumes;

@@ -80,6 +80,7 @@ public class RepositoryTest {
                     "store.", "com.fasterxml.jackson."),
             "lib/steps", List.of("java.", "cluster.", "sets.", "restore.", "report.", "command."),
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "aws.", "ec2.", "command.", "picocli."),
+            "lib/apply", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "aws.", "ec2.", "command.", "change."),
             "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "aws.", "ec2.", "command."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "aws.", "ec2.",
                     "store.", "command.", "change.", "picocli.", "com.fasterxml.jackson."),
@@ -89,7 +90,7 @@ public class RepositoryTest {
                     "command."),
             "scripts/tags", List.of("java.", "cluster.", "restore.", "report.", "command.", "change.", "com.fasterxml.jackson."),
             "scripts/volumes", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "process.", "report.", "aws.", "ec2.", "store.",
-                    "image.", "command.", "change.", "picocli."),
+                    "image.", "command.", "change.", "apply.", "picocli."),
             "scripts/recovery/state", List.of("java.", "com.google.protobuf.", "restore.", "cluster.", "sets.", "store.", "report.", "image.", "com.fasterxml.jackson."),
             // The audit checks a choice, so it must not know the steps or the plan.
             "scripts/recovery/audit", List.of("java.", "cluster.", "sets.", "restore.RolledBackData", "store.", "scripts.recovery.state."),
@@ -268,8 +269,8 @@ public class RepositoryTest {
     @CsvSource({
         "SnapshotAll, scripts/snapshots",
         "VerifyQuorumVolumes, lib/image lib/restore lib/steps lib/html scripts/quorum",
-        "FixTags, lib/image lib/restore lib/steps lib/html lib/change scripts/volumes scripts/tags",
-        "RestoreVolume, lib/image lib/restore lib/steps lib/html lib/change scripts/volumes"})
+        "FixTags, lib/image lib/restore lib/steps lib/html lib/change lib/apply scripts/tags",
+        "RestoreVolume, lib/image lib/restore lib/steps lib/html lib/change lib/apply scripts/volumes"})
     void a_main_script_reaches_only_the_shared_packages_and_its_own(String script, String own) {
         Set<String> allowed = new TreeSet<>(SHARED);
         allowed.addAll(List.of(own.split(" ")));

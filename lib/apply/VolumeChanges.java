@@ -1,4 +1,4 @@
-package scripts.volumes;
+package apply;
 
 import aws.AwsFailure;
 
@@ -50,7 +50,7 @@ public final class VolumeChanges {
     /**
      * @param known what this run has found out about the data in a snapshot set
      */
-    VolumeChanges(Context ops, PlanOptions options, Function<SnapshotSet, SetProof> known) {
+    public VolumeChanges(Context ops, PlanOptions options, Function<SnapshotSet, SetProof> known) {
         this.ops = ops;
         this.options = options;
         this.known = known;
@@ -72,7 +72,7 @@ public final class VolumeChanges {
      * @param planner what the same command proposes for other facts. It is asked before each
      *     change.
      */
-    PlanResult showOrApply(
+    public PlanResult showOrApply(
             Proposal proposal,
             Function<Facts, Proposal> planner,
             Lookout lookout,
@@ -93,7 +93,7 @@ public final class VolumeChanges {
     }
 
     /** For a refusal that leaves no plan to show. */
-    static Foreseen refuse(Context ops, Problem problem) {
+    public static Foreseen refuse(Context ops, Problem problem) {
         String verify = ops.commands().verify(ops.namedCluster());
         return ops.refuse(List.of(problem), verify).leavingDecision();
     }
@@ -137,7 +137,7 @@ public final class VolumeChanges {
     /**
      * @param done the changes that this run has made
      */
-    void suggestRecovery(Facts facts, List<PlannedChange> done) {
+    public void suggestRecovery(Facts facts, List<PlannedChange> done) {
         String cluster = ops.namedCluster();
         try {
             // Nodes may have come or gone while the changes were made.
