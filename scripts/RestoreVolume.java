@@ -42,10 +42,10 @@ import report.Outcome;
 import report.Report;
 
 import restore.Restore;
-import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.VolumeSpec.Wish;
 
+import scripts.volumes.OverrideOptions;
 import scripts.volumes.RestorePlanner;
 import scripts.volumes.RestoreRun;
 import scripts.volumes.RestoreValues;
@@ -55,10 +55,8 @@ import store.BackupStores;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Replaces lost or unwanted volumes with new ones from snapshots. It deletes nothing. */
 @Command(
@@ -193,28 +191,7 @@ public final class RestoreVolume extends ReportingCommand {
                     "roll back this restore: remove the discovery tags from its new volumes, and restore all tags of the old ones")
     private String rollback;
 
-    @Option(
-            names = "--accept-skew",
-            description =
-                    "allow --stage all even if a leader election could lose the latest writes")
-    private boolean acceptsSkew;
-
-    @Option(
-            names = "--into-live-quorum",
-            description = "allow restoring snapshot data alongside running members")
-    private boolean entersLiveQuorum;
-
-    @Option(
-            names = "--discard-survivors",
-            description =
-                    "go back to an earlier point in time: also retire the surviving volumes, losing their later writes")
-    private boolean discardsSurvivors;
-
-    @Option(
-            names = "--for-rebuild",
-            hidden = true,
-            description = "used by recover: create one member's volume without a quorum")
-    private boolean isForRebuild;
+    @Mixin private OverrideOptions overrides;
 
     @Override
     protected void checkUsage(Context ops) {
@@ -271,22 +248,7 @@ public final class RestoreVolume extends ReportingCommand {
                 Optional.ofNullable(member),
                 stage,
                 wish,
-                overrides());
-    }
-
-    private Set<GuardOverride> overrides() {
-        Set<GuardOverride> given = EnumSet.allOf(GuardOverride.class);
-        given.removeIf(override -> !isGiven(override));
-        return given;
-    }
-
-    private boolean isGiven(GuardOverride override) {
-        return switch (override) {
-            case ACCEPT_SKEW -> acceptsSkew;
-            case INTO_LIVE_QUORUM -> entersLiveQuorum;
-            case DISCARD_SURVIVORS -> discardsSurvivors;
-            case FOR_REBUILD -> isForRebuild;
-        };
+                overrides.given());
     }
 
     @Override

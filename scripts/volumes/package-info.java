@@ -1,6 +1,7 @@
 //SOURCES CreatedVolumes.java
 //SOURCES KeyFallback.java
 //SOURCES OtherVolumeType.java
+//SOURCES OverrideOptions.java
 //SOURCES RestoreFollowUp.java
 //SOURCES RestorePlanner.java
 //SOURCES RestoreRun.java
