@@ -70,6 +70,12 @@ public enum CopyOrder {
         return OptionalLong.of(Math.max(0, Math.max(entries, writes)));
     }
 
+    /** Whether it includes the other, and its further entries may have written nothing. */
+    public static boolean mayHaveSameWrites(Position one, Position other) {
+        boolean isClose = one.index() - other.index() <= USUAL_IDLE_ENTRIES;
+        return of(one, other) == INCLUDES && isClose && !one.hasHigherRevisionThan(other);
+    }
+
     public static boolean historiesDiffer(Position one, Position other) {
         return contradicts(one, other) || contradicts(other, one);
     }
@@ -90,10 +96,9 @@ public enum CopyOrder {
     /** Whether its revision is higher than the other's history could have had at that index. */
     private static boolean outruns(Position one, Position other) {
         if (other.applied().isEmpty()) {
-            // A member's status, or a trial of its files, has the revision of its commit.
-            return one.isRestored()
-                    && one.index() < other.commit()
-                    && one.hasHigherRevisionThan(other);
+            // A member's status is read before its WAL, so only a restarted index counts.
+            boolean hasRestarted = one.isRestored() && one.index() < other.commit() / 2;
+            return hasRestarted && one.hasHigherRevisionThan(other);
         }
         long entries = indexOfRevision(one) - (other.applied().getAsLong() - addedEntries(other));
         return one.revision().orElse(0) > other.revision().orElseThrow() + Math.max(0, entries);
@@ -111,7 +116,13 @@ public enum CopyOrder {
      */
     public static boolean hasServedSinceRestore(Position one, Position other) {
         boolean isClear = one.sign() == Position.Sign.RESTORED || !other.isRestored();
-        return isClear && one.hasHadLeader() && isRestoredAfter(one, other);
+        boolean hasServed = one.hasHadLeader() && one.revision().isPresent();
+        return isClear && hasServed && isRestoredAfter(one, other);
+    }
+
+    /** The same for a restore of volumes, after which etcd reuses the indexes in a later term. */
+    public static boolean hasServedSinceGoBack(Position one, Position other) {
+        return one.isRestored() == other.isRestored() && lacksCommit(one, other);
     }
 
     /**

@@ -115,11 +115,13 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
      * changes that time too, so it does not count for a stale member, or one that has never served.
      */
     boolean supersedes(FoundCopy other) {
-        boolean mayHaveReplacedIt =
-                CopyOrder.hasServedSinceRestore(position(), other.position())
-                        || hasOtherHistoryThan(other)
-                                && position().hasHigherRevisionThan(other.position());
-        return mayHaveReplacedIt && writtenAt().isAfter(other.writtenAt());
+        Position own = position();
+        Position its = other.position();
+        boolean hasGoneBack =
+                CopyOrder.hasServedSinceRestore(own, its)
+                        || CopyOrder.hasServedSinceGoBack(own, its);
+        boolean hasGoneFurther = hasOtherHistoryThan(other) && own.hasHigherRevisionThan(its);
+        return (hasGoneBack || hasGoneFurther) && writtenAt().isAfter(other.writtenAt());
     }
 
     /** For a copy of the same cluster. */

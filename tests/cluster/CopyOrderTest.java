@@ -1,6 +1,8 @@
 package cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,5 +73,26 @@ class CopyOrderTest {
     void only_a_restore_that_has_served_replaces_a_higher_revision(
             String name, String one, String other, boolean hasServed) {
         assertEquals(hasServed, CopyOrder.hasServedSinceRestore(position(one), position(other)));
+    }
+
+    @Test
+    void a_status_that_is_a_moment_older_than_its_WAL_is_no_other_history() {
+        Position member = new Position(new RaftPosition(2, 5020), 5020, OptionalLong.of(94900));
+        assertEquals(CopyOrder.INCLUDES, CopyOrder.of(member, position("2 5010 5010 94901 5010")));
+    }
+
+    @Test
+    void restored_volumes_have_replaced_the_old_ones_once_they_have_a_later_term() {
+        Position old = position("2 12000 12000 9000 12000");
+        assertTrue(CopyOrder.hasServedSinceGoBack(position("3 5400 5400 4300 5400"), old));
+        assertFalse(CopyOrder.hasServedSinceGoBack(position("2 5400 5400 4300 5400"), old));
+    }
+
+    @Test
+    void a_member_with_a_few_more_entries_may_have_made_the_backup_alone() {
+        Position backup = position("0 12000 12000 9000 12000");
+        assertTrue(CopyOrder.mayHaveSameWrites(position("2 12003 12003 9000 12000"), backup));
+        assertFalse(CopyOrder.mayHaveSameWrites(position("2 12003 12003 9001 12001"), backup));
+        assertFalse(CopyOrder.mayHaveSameWrites(position("2 19000 19000 0 0"), backup));
     }
 }

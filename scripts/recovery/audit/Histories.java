@@ -93,7 +93,8 @@ public final class Histories {
      */
     boolean showsQuorum(DataCopy backup) {
         boolean hasDataOfMember =
-                copies.stream().anyMatch(copy -> copy.isOfMember() && copy.hasSameWritesAs(backup));
+                copies.stream()
+                        .anyMatch(copy -> copy.isOfMember() && copy.mayHaveSameWritesAs(backup));
         boolean mayBeOfLoneMember = quorum > 1 && backup.isBeforeEtcd35() && hasDataOfMember;
         return backup.isBackupByManager() && !mayBeOfLoneMember;
     }

@@ -127,10 +127,8 @@ public record DataCopy(
         return compares(other, Position::hasHigherRevisionThan);
     }
 
-    /** A member's log can have more entries than a backup of the same writes. */
-    public boolean hasSameWritesAs(DataCopy other) {
-        long highest = position.map(at -> at.highestRevision().orElse(revision())).orElse(0L);
-        return includes(other) && (other.includes(this) || highest == other.revision());
+    public boolean mayHaveSameWritesAs(DataCopy other) {
+        return compares(other, CopyOrder::mayHaveSameWrites);
     }
 
     public boolean isRestored() {
