@@ -32,6 +32,9 @@ public enum CopyOrder {
 
     private static final long USUAL_IDLE_ENTRIES_PER_WRITE = 10;
 
+    /** A member's status is read before its WAL, and lacks the writes in between. */
+    private static final long USUAL_LAG_OF_STATUS = 100;
+
     public static CopyOrder of(Position one, Position other) {
         if (historiesDiffer(one, other)) {
             return CANNOT_TELL;
@@ -73,7 +76,8 @@ public enum CopyOrder {
     /** Whether it includes the other, and its further entries may have written nothing. */
     public static boolean mayHaveSameWrites(Position one, Position other) {
         boolean isClose = one.index() - other.index() <= USUAL_IDLE_ENTRIES;
-        return of(one, other) == INCLUDES && isClose && !one.hasHigherRevisionThan(other);
+        boolean mayBeIdle = isClose || one.revision().equals(other.revision());
+        return of(one, other) == INCLUDES && mayBeIdle && !one.hasHigherRevisionThan(other);
     }
 
     public static boolean historiesDiffer(Position one, Position other) {
@@ -96,12 +100,21 @@ public enum CopyOrder {
     /** Whether its revision is higher than the other's history could have had at that index. */
     private static boolean outruns(Position one, Position other) {
         if (other.applied().isEmpty()) {
-            // A member's status is read before its WAL, so only a restarted index counts.
-            boolean hasRestarted = one.isRestored() && one.index() < other.commit() / 2;
-            return hasRestarted && one.hasHigherRevisionThan(other);
+            return one.isRestored() && outrunsStatus(one, other);
         }
         long entries = indexOfRevision(one) - (other.applied().getAsLong() - addedEntries(other));
         return one.revision().orElse(0) > other.revision().orElseThrow() + Math.max(0, entries);
+    }
+
+    /** Whether an outdated status cannot explain its higher revision. */
+    private static boolean outrunsStatus(Position one, Position member) {
+        if (!one.hasHigherRevisionThan(member)) {
+            return false;
+        }
+        long writes = one.revision().getAsLong() - member.revision().getAsLong();
+        long leastLag = writes + member.commit() - one.index();
+        boolean hasRestartedIndex = one.index() < member.commit() / 2;
+        return hasRestartedIndex || leastLag > USUAL_LAG_OF_STATUS;
     }
 
     /** The leader of a later term has every committed entry (Raft, 5.4.3). */

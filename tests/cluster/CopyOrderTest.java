@@ -58,6 +58,8 @@ class CopyOrderTest {
     void a_member_does_not_include_a_higher_revision_at_a_lower_index() {
         Position status = new Position(new RaftPosition(2, 600), 600, OptionalLong.of(9500));
         assertEquals(CopyOrder.CANNOT_TELL, CopyOrder.of(status, position("2 25 25 9520 25")));
+        assertEquals(CopyOrder.CANNOT_TELL, CopyOrder.of(status, position("2 400 400 9520 400")));
+        assertEquals(CopyOrder.CANNOT_TELL, CopyOrder.of(status, position("2 590 590 9900 590")));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -94,5 +96,11 @@ class CopyOrderTest {
         assertTrue(CopyOrder.mayHaveSameWrites(position("2 12003 12003 9000 12000"), backup));
         assertFalse(CopyOrder.mayHaveSameWrites(position("2 12003 12003 9001 12001"), backup));
         assertFalse(CopyOrder.mayHaveSameWrites(position("2 19000 19000 0 0"), backup));
+    }
+
+    @Test
+    void a_member_that_has_refused_many_writes_may_have_made_the_backup_alone() {
+        Position status = new Position(new RaftPosition(0, 19000), 19000, OptionalLong.of(9000));
+        assertTrue(CopyOrder.mayHaveSameWrites(status, position("0 12000 12000 9000 12000")));
     }
 }
