@@ -84,14 +84,25 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
         List<FoundCopy> ordered = new ArrayList<>();
         while (!left.isEmpty()) {
             FoundCopy newest =
-                    left.stream()
-                            .filter(left.get(0)::isOfSameCluster)
-                            .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
-                            .orElseThrow();
+                    newestOf(left.stream().filter(left.get(0)::isOfSameCluster).toList());
             left.remove(newest);
             ordered.add(newest);
         }
         return ordered;
+    }
+
+    /** A copy can win by its time over another history, and yet lag behind in its own. */
+    private static FoundCopy newestOf(List<FoundCopy> ofOneCluster) {
+        FoundCopy latest = ofOneCluster.stream().reduce(FoundCopy::preferred).orElseThrow();
+        return ofOneCluster.stream().filter(latest::isBehind).reduce(latest, FoundCopy::preferred);
+    }
+
+    private static FoundCopy preferred(FoundCopy one, FoundCopy other) {
+        return other.isPreferredTo(one) ? other : one;
+    }
+
+    private boolean isBehind(FoundCopy other) {
+        return CopyOrder.of(position(), other.position()) == CopyOrder.IS_INCLUDED;
     }
 
     /** The name comes from a tag, and becomes the folder of an export, locally or in S3. */

@@ -57,6 +57,7 @@ class ExportChoiceTest {
     private static Volume flipped; // 70, of which the WAL has 20
     private static Path lateBackup; // 75
     private static Volume restored; // the first 20, and 5 new ones
+    private static Volume restoredAndAhead; // those, and 5 more
 
     @BeforeAll
     static void copyOneCluster() throws Exception {
@@ -81,6 +82,8 @@ class ExportChoiceTest {
         restored = cluster.copy("c");
         // The times of an image's files are whole seconds.
         Files.setLastModifiedTime(restored.wal(), FileTime.from(Instant.now().plusSeconds(60)));
+        cluster.write(5);
+        restoredAndAhead = cluster.copy("a");
     }
 
     @AfterAll
@@ -166,6 +169,18 @@ class ExportChoiceTest {
         assertTrue(ran.json().at("/copies/1/entries_behind").isNull(), ran.shown());
         String named = whole.image() + " data/token-1 (revision 71, ";
         assertTrue(ran.json().get("problems").toString().contains(named), ran.shown());
+    }
+
+    @Test
+    void a_restored_member_that_restarted_last_does_not_hide_one_with_more_writes()
+            throws Exception {
+        Volume stoppedLate = cluster.copy(whole);
+        Files.setLastModifiedTime(stoppedLate.wal(), FileTime.from(Instant.now().plusSeconds(30)));
+        Volume restarted = cluster.copy(restored);
+        Files.setLastModifiedTime(restarted.wal(), FileTime.from(Instant.now().plusSeconds(60)));
+        Harness.Ran ran = toFolder(stoppedLate, restoredAndAhead, restarted).mustEnd("partial", 21);
+
+        assertEquals(cluster.keysOf(restoredAndAhead), keysOf(ran));
     }
 
     @Test

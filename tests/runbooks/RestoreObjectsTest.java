@@ -254,7 +254,9 @@ class RestoreObjectsTest {
                         Files.createDirectory(folder.resolve("on call")),
                         root.resolve("jbang-catalog.json"),
                         shellBlock(RunbookPage.read("runbooks/README.md"), "mkdir etcd-ops")
-                                .replace("https://example.com/etcd-ops/vVERSION/", root.toUri().toString()));
+                                .replace(
+                                        "https://example.com/etcd-ops/vVERSION/",
+                                        root.toUri().toString()));
     }
 
     private static List<String> databaseSteps() {
