@@ -106,9 +106,12 @@ public enum CopyOrder {
         return one.revision().orElse(0) > other.revision().orElseThrow() + Math.max(0, entries);
     }
 
-    /** Whether an outdated status cannot explain its higher revision. */
+    /**
+     * Whether it has a higher revision without a longer log, and an outdated status cannot explain
+     * that. A longer log proves nothing, because a status lacks the writes not yet applied.
+     */
     private static boolean outrunsStatus(Position one, Position member) {
-        if (!one.hasHigherRevisionThan(member)) {
+        if (!one.hasHigherRevisionThan(member) || one.index() > member.commit()) {
             return false;
         }
         long writes = one.revision().getAsLong() - member.revision().getAsLong();

@@ -84,6 +84,13 @@ class CopyOrderTest {
     }
 
     @Test
+    void a_member_includes_its_earlier_status_with_writes_that_were_not_yet_applied() {
+        Position status = new Position(new RaftPosition(0, 12500), 12500, OptionalLong.of(99300));
+        assertEquals(
+                CopyOrder.INCLUDES, CopyOrder.of(position("2 12600 12600 99540 12600"), status));
+    }
+
+    @Test
     void restored_volumes_have_replaced_the_old_ones_once_they_have_a_later_term() {
         Position old = position("2 12000 12000 9000 12000");
         assertTrue(CopyOrder.hasServedSinceGoBack(position("3 5400 5400 4300 5400"), old));
