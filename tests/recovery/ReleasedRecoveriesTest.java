@@ -110,7 +110,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     }
 
     static Stream<Arguments> openRecords() throws IOException {
-        return Kills.sample(allOpenRecords(), 31);
+        return Kills.sample(allOpenRecords(), 37);
     }
 
     static Stream<Arguments> openGoBacks() throws IOException {
@@ -118,7 +118,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 allOpenRecords().stream()
                         .filter(row -> row.get()[0].toString().endsWith("go-back"))
                         .toList(),
-                18);
+                21);
     }
 
     /** The home directory stays empty, as on a colleague's machine. */
@@ -367,7 +367,8 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         "6b1dfda-retire, 8",
         "62497ed-damaged-member, 3",
         "547283c-stalled, 1",
-        "af995b8-stalled, 1"
+        "af995b8-stalled, 1",
+        "ce119820-s3-backup, 15"
     })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
         the_same_command_finishes_a_record(name, changes);

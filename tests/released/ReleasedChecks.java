@@ -9,12 +9,15 @@ import practice.World;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -148,8 +151,30 @@ final class ReleasedChecks {
             case "STILL_ATTACHED" -> world.instance(volume.attachedTo()).state().equals("running");
             case "LATER_RUN", "LATER_RESTORE" -> volume.tags().containsKey("etcd-ops/retired-by");
             case "MADE_SINCE", "DUPLICATE_MEMBER" -> isLive;
+            case "BEHIND_QUORUM" -> hasQuorumGoneOn(volume, world);
             default -> false;
         };
+    }
+
+    /** Whether two attached peers of a detached volume are in a later snapshot set than it is. */
+    private static boolean hasQuorumGoneOn(World.Volume volume, World world) {
+        World.Snapshot last =
+                world.snapshots().stream()
+                        .filter(s -> s.volumeId().equals(volume.id()))
+                        .max(Comparator.comparing(World.Snapshot::startAt))
+                        .orElseThrow();
+        String etcd = last.tags().get("etcd-ops/etcd");
+        Set<String> later =
+                world.snapshots().stream()
+                        .filter(s -> etcd.equals(s.tags().get("etcd-ops/etcd")))
+                        .filter(s -> s.startAt().isAfter(last.startAt().plusSeconds(60)))
+                        .map(World.Snapshot::volumeId)
+                        .collect(Collectors.toSet());
+        long peers =
+                world.volumes().stream()
+                        .filter(v -> later.contains(v.id()) && !v.attachedTo().isEmpty())
+                        .count();
+        return volume.attachedTo().isEmpty() && peers >= 2;
     }
 
     /** By member, what its data came from: an old volume, or the snapshot of a new one. */

@@ -58,7 +58,8 @@ class ScheduleUpgradeTest {
                 "etcd-ops",
                 "--interval 15m --keep-last 3 --keep-within 36h --keep-set before-upgrade"
                         + " --keep-set audit --kms-key alias/etcd-copies --max-backup-age 5h"),
-        V0_7("af995b8", "prod", "--interval 6h --name prod");
+        V0_7("af995b8", "prod", "--interval 6h --name prod"),
+        V0_7_1("ce119820", "prod", "--interval 6h --name prod");
 
         private final String commit;
         private final String prefix;
@@ -226,9 +227,12 @@ class ScheduleUpgradeTest {
         return home.resolve("system");
     }
 
+    /** The upgrade runs as the user who has generated the units. */
     private void install(Release release) throws IOException {
         Files.createDirectories(installed());
-        for (String line : release.recorded("units.txt").lines().toList()) {
+        String user = "User=" + System.getProperty("user.name");
+        String recorded = release.recorded("units.txt").replace("User=operator", user);
+        for (String line : recorded.lines().toList()) {
             String[] fileAndText = line.split(":", 2);
             append(fileAndText[0], fileAndText[1] + "\n");
         }
