@@ -33,7 +33,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
 
 copy_manual() { # from, to. The contributors' pages are included, because the manual links to them.
     cp -R "$1/README.md" "$1/docs" "$1/runbooks" "$2" || return
-    for page in CONTRIBUTING.md tests/rehearsal/README.md tests/rehearsal/contract/README.md tests/released/README.md; do
+    for page in CHANGELOG.md CONTRIBUTING.md tests/rehearsal/README.md tests/rehearsal/contract/README.md tests/released/README.md; do
         copy=$2/$page
         [ ! -f "$1/$page" ] || { mkdir -p "${copy%/*}" && cp "$1/$page" "$copy"; } || return
     done

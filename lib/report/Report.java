@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
  */
 public final class Report {
     public static final String FORMAT_VERSION = "1.0";
-    public static final String TOOL_VERSION = "0.7.1";
+    public static final String TOOL_VERSION = "0.8.0";
     public static final DateTimeFormatter RUN_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
