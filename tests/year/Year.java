@@ -100,6 +100,12 @@ final class Year {
                                 IntStream.rangeClosed(FIRST - 1, FIRST + APART).boxed().toList()));
     }
 
+    /** Simulates only these days, counted from the first event, and then shows the year. */
+    static void runDays(Setup setup, List<Event> events, List<Integer> days, Consumer<Year> look) {
+        Consumer<Year> life = year -> year.live(days.stream().map(day -> FIRST + day).toList());
+        run(setup, events, life.andThen(look));
+    }
+
     private static Map<Oracle.Rule, String> run(
             Setup setup, List<Event> events, Consumer<Year> life) {
         PracticeClock clock = PracticeClock.manual(START.minus(Duration.ofDays(20)));
