@@ -68,7 +68,7 @@ final class HandRestoreTrial {
     }
 
     /** The model is deterministic, so each call gives the same account. */
-    private Life restored() {
+    Life restored() {
         int size = restore.extent().members().size() == 1 ? 0 : 1;
         Life life = Life.of(new Plot(size, false, List.of(), false, reads, Plot.BY_HAND));
         new PageReader(restore, life.account).follow();
@@ -77,7 +77,7 @@ final class HandRestoreTrial {
         return life;
     }
 
-    private static World world(Account account) {
+    static World world(Account account) {
         List<World.StoredObject> store =
                 StateStore.of(
                         Account.CLUSTER,

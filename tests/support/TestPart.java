@@ -25,7 +25,7 @@ public enum TestPart {
     YEAR(Pace.PER_CORE, "year"),
     LAUNCHER(Pace.PER_CORE, "launcher"),
     SIMULATOR(Pace.PER_CORE, "disk gameday practice referee"),
-    HISTORIES(Pace.PER_CORE, "lives"),
+    HISTORIES(Pace.PER_CORE, "checks lives"),
     SHELL(Pace.PER_CORE, "runbooks"),
     RECOVER(Pace.PER_CORE, "nodes recovery"),
     RECOVER_RANDOM(
