@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
 import report.Outcome;
 import report.Report;
 
+import scripts.quorum.CheckedClusters;
 import scripts.quorum.ClusterCheck;
 import scripts.quorum.HealthWait;
 import scripts.quorum.QuorumSummary;
@@ -58,12 +59,12 @@ import java.util.List;
             "Check whether the EBS volumes of each etcd cluster can form a quorum. Read-only."
         },
         exitCodeList = {
-            "0:every member of every etcd cluster has a usable volume",
+            "0:every member of every etcd cluster has a usable volume, and nothing was found that endangers the data",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
             "20:an etcd cluster has lost quorum, or its status is unknown because two volumes are tagged for the same member",
-            "21:every etcd cluster has quorum, but a member has no usable volume, or too few volumes would be found after a restart",
-            "22:AWS API error: unreachable, access denied or throttled",
+            "21:every etcd cluster has quorum, but a member has no usable volume, or the data is at risk",
+            "22:something could not be read: AWS is unreachable, or has denied or throttled a call",
             "130:interrupted"
         },
         footer = {
@@ -94,18 +95,22 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
         List<ClusterState> states = read(ops, stateStore);
         List<EtcdCluster> all = new ArrayList<>();
         for (ClusterState state : states) {
-            ClusterCheck check = new ClusterCheck(ops, state);
-            List<EtcdCluster> etcds = check.checkVolumes();
-            check.checkBackupStores(etcds);
-            check.checkInitialization(etcds);
-            check.checkRecycleBin(etcds);
-            check.suggestRecovery(etcds, inspection);
-            all.addAll(etcds);
+            ops.report().check().about(state.cluster(), () -> all.addAll(check(ops, state)));
         }
 
         QuorumSummary summary = new QuorumSummary(states, all);
         summary.addTo(ops.report());
-        return summary.outcome();
+        return summary.conclude(ops.report());
+    }
+
+    private List<EtcdCluster> check(Context ops, ClusterState state) {
+        ClusterCheck check = new ClusterCheck(ops, state);
+        List<EtcdCluster> etcds = check.checkVolumes();
+        check.checkBackupStores(etcds);
+        check.checkInitialization(etcds);
+        check.checkRecycleBin(etcds);
+        check.suggestRecovery(etcds, inspection);
+        return etcds;
     }
 
     /**
@@ -115,7 +120,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
      */
     private List<ClusterState> read(Context ops, String stateStore) {
         Facts seen = ops.session().search().facts();
-        List<String> clusters = ops.names().clusters(seen);
+        List<String> clusters = new CheckedClusters(ops).select(seen);
         if (clusters.isEmpty()) {
             throw ops.refuse(ops.report().problems(), ops.names().suggestOtherRegions());
         }

@@ -23,8 +23,6 @@ package scripts;
 
 import aws.Connection;
 
-import cluster.Snapshot;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import command.ClusterOptions;
@@ -38,10 +36,10 @@ import data.Workplace;
 
 import etcd.PrivateFolder;
 
-import image.Inspected;
 import image.Inspection;
-import image.Judged;
 import image.SnapshotReader;
+
+import inventory.Freshness;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,15 +51,18 @@ import restoretest.StartOptions;
 
 import scripts.backups.BackupCheck;
 import scripts.backups.ResetWatch;
+import scripts.backups.RestoreTests;
+import scripts.freshness.CheckedCluster;
 import scripts.freshness.FreshnessCheck;
 import scripts.freshness.FreshnessReport;
 import scripts.freshness.FreshnessView;
 import scripts.freshness.StateStoreCheck;
 import scripts.freshness.Survey;
 
-import sets.SnapshotSet;
+import sets.VanishedCluster;
 
 import store.BackupStores;
+import store.StoreContents;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -79,12 +80,12 @@ import java.util.Optional;
             "Check that each etcd cluster has a recent, restorable snapshot set. Read-only."
         },
         exitCodeList = {
-            "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age",
+            "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age, and nothing was found that endangers the data",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:an etcd cluster has no such snapshot set, or fails --max-backup-age; without --cluster, also if nodes run without volumes",
-            "21:every etcd cluster has one, but snapshot start times differ by more than --max-skew, or a member could not start",
-            "22:AWS API error, or the metrics could not be written",
+            "20:an etcd cluster has no such snapshot set, no recent S3 backup or no volumes, or its data is in danger",
+            "21:a quorum can be restored, but a member's data is damaged, snapshots keep failing, or they exceed --max-skew",
+            "22:something could not be read, the restore test could not run, or the metrics could not be written",
             "130:interrupted"
         },
         footer = {
@@ -98,7 +99,7 @@ public final class VerifySnapshots extends ReportingCommand {
             names = "--max-age",
             paramLabel = "DURATION",
             converter = DurationForm.class,
-            defaultValue = "26h",
+            defaultValue = VanishedCluster.MAX_AGE,
             description =
                     "exit 20 if the latest restorable snapshot set is older than this (default: ${DEFAULT-VALUE})")
     private Duration maxAge;
@@ -108,8 +109,8 @@ public final class VerifySnapshots extends ReportingCommand {
             paramLabel = "DURATION",
             converter = DurationForm.class,
             description =
-                    "exit 20 if etcd-manager's latest S3 backup is older than this, missing or unusable, or if etcd-cluster-created "
-                            + "is missing or expires within 30 days; needs a state store (default: warn above 2h)")
+                    "exit 20 if etcd-manager's latest S3 backup is older than this; needs a state store (default: 2h, unless all "
+                            + "nodes are stopped)")
     private Duration maxBackupAge;
 
     @Option(
@@ -154,49 +155,56 @@ public final class VerifySnapshots extends ReportingCommand {
 
     @Override
     protected Outcome run(Context ops) {
-        FreshnessCheck sets = new FreshnessCheck(ops, maxAge, inspection);
-        StateStoreCheck stateStores = new StateStoreCheck(ops, stores);
-        view = Optional.of(new FreshnessView(ops, sets, stateStores));
+        Checks checks = checks(ops);
+        view = Optional.of(new FreshnessView(ops, checks.sets, checks.stores));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
 
+        Survey survey = Survey.read(ops, maxAge);
+        for (String name : survey.clusters()) {
+            ops.report().check().about(name, () -> check(ops, checks, survey, name));
+        }
+
+        FreshnessReport report = new FreshnessReport(ops, survey, checks.sets);
+        Outcome outcome = report.conclude();
+        if (metrics != null) {
+            report.writeMetrics(metrics, checks.stores.newestBackups(), checks.tests.failed());
+        }
+        return outcome;
+    }
+
+    private void check(Context ops, Checks checks, Survey survey, String name) {
+        Optional<StoreContents> store = checks.stores.read(survey, name);
+        CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, store);
+
         // Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
-        Survey survey = Survey.read(ops);
-        survey.clusters().forEach(name -> sets.check(survey, name, stateStores.read(survey, name)));
+        List<Freshness> latest = checks.sets.check(survey, cluster);
         if (start.isAsked()) {
-            sets.latestSets().forEach(set -> testRestore(ops, set));
+            latest.forEach(each -> each.counts().ifPresent(checks.tests::run));
         }
-
-        BackupCheck backups = backupCheck(ops);
-        stateStores.checkBackups(backups, survey, sets.results());
-        ResetWatch resets = resetWatch(ops, backups);
+        checks.stores.checkBackups(cluster, latest);
         if (inspection.isAsked()) {
-            stateStores.checkResets(resets, sets.results());
+            checks.stores.checkReset(checks.resets, cluster, latest);
         }
-
-        FreshnessReport report =
-                new FreshnessReport(
-                        ops, survey, sets, backups, resets, Optional.ofNullable(maxSkew));
-        report.addSets();
-        Optional.ofNullable(metrics).ifPresent(report::writeMetrics);
-        report.adviseOnBackups();
-        return report.outcome(start.outcome());
     }
 
-    /** Starts a real etcd for each member of the snapshot set. */
-    private void testRestore(Context ops, SnapshotSet set) {
-        List<Snapshot> snapshots = set.parts().stream().map(SnapshotSet.Part::snapshot).toList();
-        Connection connection = ops.session().connection();
-        List<Inspected> read =
-                SnapshotReader.read(connection, snapshots, false, Integer.MAX_VALUE, ops.console());
-        Judged data = Judged.ofSet(set.etcd(), read);
-        StartOptions.Asked asked = new StartOptions.Asked(set.cluster(), set.set(), data);
-        start.prove(asked, workplace(ops), ops.report());
+    /** Each of these collects its results from all clusters. */
+    private record Checks(
+            FreshnessCheck sets, RestoreTests tests, StateStoreCheck stores, ResetWatch resets) {}
+
+    private Checks checks(Context ops) {
+        Workplace workplace = workplace(ops);
+        BackupCheck backups = backupCheck(ops, workplace);
+        return new Checks(
+                new FreshnessCheck(ops, maxAge, Optional.ofNullable(maxSkew), inspection),
+                new RestoreTests(ops, start, workplace),
+                new StateStoreCheck(ops, stores, backups),
+                new ResetWatch(ops, backups, inspection, workplace));
     }
 
-    private BackupCheck backupCheck(Context ops) {
+    private BackupCheck backupCheck(Context ops, Workplace workplace) {
         Optional<Duration> required = Optional.ofNullable(maxBackupAge);
         return new BackupCheck(
-                ops.session().connection(), workplace(ops), backupDepth(), required, ops.report());
+                ops.session().connection(), workplace, backupDepth(), required, ops.report());
     }
 
     private BackupCheck.Depth backupDepth() {
@@ -204,10 +212,6 @@ public final class VerifySnapshots extends ReportingCommand {
             return BackupCheck.Depth.RESTORE_TEST;
         }
         return inspection.isAsked() ? BackupCheck.Depth.CONTENTS : BackupCheck.Depth.LISTING;
-    }
-
-    private ResetWatch resetWatch(Context ops, BackupCheck backups) {
-        return new ResetWatch(backups, inspection, workplace(ops), ops.report(), ops.commands());
     }
 
     private Workplace workplace(Context ops) {

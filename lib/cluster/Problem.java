@@ -30,6 +30,14 @@ public record Problem(String code, Severity severity, String resource, String su
         return severity != Severity.NOTE && is(DANGERS);
     }
 
+    public boolean isError() {
+        return severity == Severity.ERROR;
+    }
+
+    public Problem asError() {
+        return new Problem(code, Severity.ERROR, resource, summary, hint);
+    }
+
     public static Problem error(ReportCode code, String resource, String summary) {
         return error(code, resource, summary, code.remedy());
     }

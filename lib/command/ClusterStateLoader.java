@@ -167,10 +167,7 @@ public record ClusterStateLoader(
                     .forEach(volume -> troubles.put(volume.id(), Volume.ATTACHING));
         }
         troubles.putAll(unusable.get());
-        keys.untold()
-                .forEach(
-                        (key, code) ->
-                                noteUnknown(key, "cannot describe KMS key " + key + ": " + code));
+        keys.untold().forEach(this::noteUnreadKey);
         return known.withTroubles(troubles);
     }
 
@@ -247,7 +244,11 @@ public record ClusterStateLoader(
         }
     }
 
-    /** Notes that AWS did not return an optional detail. */
+    public void noteUnreadKey(String key, String errorCode) {
+        noteUnknown(key, "cannot describe KMS key " + key + ": " + errorCode);
+    }
+
+    /** Notes that AWS did not return a detail. That fails only a check. */
     public void noteUnknown(String resource, String why) {
         ProblemCode code = ProblemCode.UNTOLD;
         report.add(new Problem(code.word(), Severity.NOTE, resource, why, code.remedy()));

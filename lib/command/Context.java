@@ -99,6 +99,11 @@ public final class Context {
         return new Report(spec.name(), console.time());
     }
 
+    /** The same run with such a report. */
+    public Context scratch() {
+        return new Context(spec, invocation, console, stop, Optional.of(session()));
+    }
+
     public Instant now() {
         return console.time().instant();
     }

@@ -97,7 +97,9 @@ public final class NameResolver {
         }
         seenClusters = new Names(seen);
         if (expectsVolumes && scope.cluster().isEmpty() && !clusters.isEmpty()) {
-            clusters.stream().filter(name -> !seen.contains(name)).forEach(this::reportOnlyNodes);
+            clusters.stream()
+                    .filter(name -> !seen.contains(name) && !facts.runningNodes(name).isEmpty())
+                    .forEach(this::reportOnlyNodes);
         } else if (expectsVolumes && (clusters.isEmpty() || !seen.containsAll(clusters))) {
             if (!seen.isEmpty()) {
                 remedy =

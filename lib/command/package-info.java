@@ -17,6 +17,7 @@
 //SOURCES TextForm.java
 //SOURCES Typed.java
 //SOURCES TypedVariables.java
+//SOURCES UnusableKey.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

@@ -235,7 +235,8 @@ public final class Ec2Queries implements ClusterSearch {
         if (isOfFleet) {
             Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
             Optional<Snapshot> known = records.stream().findFirst();
-            records.addAll(known.flatMap(one -> recordsBefore(doing, newest, one)).orElseGet(() -> etcdSnapshots().records()));
+            records.addAll(known.flatMap(one -> recordsAt(doing, TimePrefixes.before(newest), one))
+                    .orElseGet(() -> etcdSnapshots().records()));
         }
         Map<String, Volume> younger = byId(youngerThanTheirCluster(empty, records), Volume::id);
         records.addAll(inBatches(younger.keySet(), batch -> untilSeenInUse(doing, batch, younger)));
@@ -243,11 +244,11 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     /**
-     * The recorded snapshots from before this time; empty if EC2 cannot select them. The API reference names no wildcard for
+     * The recorded snapshots from these times; empty if EC2 cannot select them. The API reference names no wildcard for
      * start-time, so the request also asks for the time of a known snapshot, which must then be among the results.
      */
-    private Optional<List<Snapshot>> recordsBefore(String doing, Instant at, Snapshot known) {
-        List<String> times = new ArrayList<>(TimePrefixes.before(at));
+    private Optional<List<Snapshot>> recordsAt(String doing, List<String> prefixes, Snapshot known) {
+        List<String> times = new ArrayList<>(prefixes);
         times.add(known.startAt().truncatedTo(ChronoUnit.SECONDS).toString().replace("Z", "*"));
         try {
             List<Snapshot> found = described(doing, wildcards("tag-key", List.of("*etcd*")), wildcards("start-time", times));
@@ -259,6 +260,18 @@ public final class Ec2Queries implements ClusterSearch {
             }
             return Optional.empty();
         }
+    }
+
+    /**
+     * At least the recorded snapshots of the last days, of any cluster.
+     *
+     * @param seen its snapshots show whether EC2 can select by time
+     */
+    public List<Snapshot> recentRecords(Instant since, Instant now, Facts seen) {
+        String doing = "describing recent snapshots of etcd volumes in " + region;
+        Optional<Snapshot> known = new EtcdSnapshots(List.copyOf(seen.snapshots().values())).records().stream().findFirst();
+        return known.filter(any -> searched.isEmpty()).flatMap(one -> recordsAt(doing, TimePrefixes.days(since, now), one))
+                .orElseGet(() -> etcdSnapshots().records());
     }
 
     /** The volumes of which a cluster was seen before they were made. */
@@ -620,11 +633,10 @@ public final class Ec2Queries implements ClusterSearch {
         });
     }
 
-    /** What the Recycle Bin still has. Beyond so many pages nobody finds anything by reading. */
+    /** What the Recycle Bin still has. */
     @Override
     public List<Deleted> recycled() {
-        int pages = 20;
-        List<Deleted> all = new ArrayList<>(paged("listing volumes in the Recycle Bin of " + region, upTo(pages), token -> {
+        List<Deleted> all = new ArrayList<>(paged("listing volumes in the Recycle Bin of " + region, token -> {
             var reply = ec2.listVolumesInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.volumes().stream().map(v -> new Deleted(present(v.volumeId(), "volumeId"),
                     text(v.availabilityZone()), "", text(v.snapshotId()), Objects.requireNonNullElse(v.size(), 0),
@@ -632,7 +644,7 @@ public final class Ec2Queries implements ClusterSearch {
                     present(v.recycleBinExitTime(), "recycleBinExitTime"))).toList(),
                     reply.nextToken());
         }));
-        all.addAll(paged("listing snapshots in the Recycle Bin of " + region, upTo(pages), token -> {
+        all.addAll(paged("listing snapshots in the Recycle Bin of " + region, token -> {
             var reply = ec2.listSnapshotsInRecycleBin(r -> r.maxResults(PAGE).nextToken(token));
             return new Page<>(reply.snapshots().stream().map(s -> new Deleted(present(s.snapshotId(), "snapshotId"), "",
                     text(s.description()), text(s.volumeId()), 0, Instant.EPOCH, Objects.requireNonNullElse(s.recycleBinEnterTime(), Instant.MAX),
@@ -673,11 +685,7 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private <T> List<T> paged(String doing, Function<String, Page<T>> page) {
-        return paged(doing, read -> false, page);
-    }
-
-    private <T> List<T> paged(String doing, Predicate<List<T>> isEnough, Function<String, Page<T>> page) {
-        return Pages.read(connection, doing, isEnough, page).items();
+        return Pages.read(connection, doing, read -> false, page).items();
     }
 
     private static <T> List<T> inBatches(Collection<String> ids, Function<List<String>, List<T>> call) {

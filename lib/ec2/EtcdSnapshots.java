@@ -6,6 +6,8 @@ import cluster.OwnTags;
 import cluster.Snapshot;
 
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,15 @@ record EtcdSnapshots(List<Snapshot> all) {
      */
     static final class TimePrefixes {
         private TimePrefixes() {}
+
+        /** The days from the first time to the second. */
+        static List<String> days(Instant from, Instant to) {
+            LocalDate end = LocalDate.ofInstant(to, ZoneOffset.UTC).plusDays(1);
+            return LocalDate.ofInstant(from, ZoneOffset.UTC)
+                    .datesUntil(end)
+                    .map(day -> day + "*")
+                    .toList();
+        }
 
         static List<String> before(Instant at) {
             String text = at.truncatedTo(ChronoUnit.SECONDS).toString();

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An etcd on copied data. It ends with this process, however this process ends. */
@@ -44,6 +45,28 @@ public record RunningEtcd(EtcdProgram program, Process process, Path log) implem
 
     private static final int END_S = 120;
     private static final String FULL = "no space left on device";
+
+    /** How the kernel and Go's runtime refuse memory, files, threads or a port. */
+    private static final Pattern SHORTAGE =
+            Pattern.compile(
+                    "out of memory|cannot allocate memory|too many open files|disk quota exceeded"
+                            + "|failed to create new OS thread|pthread_create failed"
+                            + "|address already in use");
+
+    /** From here on, the code is the shell's: it could not start etcd, or a signal has ended it. */
+    private static final int FIRST_CODE_OF_SHELL = 126;
+
+    /** This machine did not let etcd run, which says nothing about the data. */
+    public static final class Starved extends IOException {
+        public static final String REMEDY =
+                "check the memory and the limits of this machine or container, then try again";
+
+        private static final long serialVersionUID = 1L;
+
+        Starved(String message) {
+            super(message);
+        }
+    }
 
     /**
      * @param folder only its owner may enter it; the working directory of etcd
@@ -89,10 +112,23 @@ public record RunningEtcd(EtcdProgram program, Process process, Path log) implem
      * @throws IOException where this machine is why it does not
      */
     public boolean isRunning() throws IOException {
-        if (!process.isAlive() && said().contains(FULL)) {
+        if (process.isAlive()) {
+            return true;
+        }
+        String said = said();
+        if (said.contains(FULL)) {
             throw new IOException(FULL);
         }
-        return process.isAlive();
+        Matcher shortage = SHORTAGE.matcher(said);
+        if (shortage.find()) {
+            throw new Starved("the local etcd has failed: " + shortage.group());
+        }
+        if (process.exitValue() >= FIRST_CODE_OF_SHELL) {
+            throw new Starved(
+                    "the local etcd was killed or could not be started (exit code %d)"
+                            .formatted(process.exitValue()));
+        }
+        return false;
     }
 
     /** Why etcd ended, in its own words. */

@@ -62,7 +62,7 @@ public final class JudgementPage {
 
     private static String sentence(Report report) {
         List<String> parts = new ArrayList<>();
-        report.qualifier().map(ReportView::sentence).ifPresent(parts::add);
+        ReportView.qualifier(report).map(ReportView::sentence).ifPresent(parts::add);
         boolean areMany = report.clusters().size() > 1;
         report.status()
                 .all()

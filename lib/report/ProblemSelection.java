@@ -94,7 +94,9 @@ record ProblemSelection(Report report, boolean isVerbose, boolean isShort) {
             return report.outcome() == Outcome.REFUSED;
         }
         boolean isOfManyClusters = report.clusters().size() > 1;
-        boolean isGeneral = isOfManyClusters || isShort && problem.resource().isEmpty();
+        boolean isRoutine = problem.is(ProblemCode.BACKUPS);
+        boolean isGeneral =
+                isOfManyClusters || isRoutine || isShort && problem.resource().isEmpty();
         return isGeneral && problem.severity() == Problem.Severity.NOTE;
     }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,6 +63,7 @@ public final class Report {
     private final SetSection sets = new SetSection();
     private final ChangeSection changes = new ChangeSection();
     private final RecoverySection recovery = new RecoverySection();
+    private final CheckResult check = new CheckResult(this);
     private final List<Consumer<ObjectNode>> ownSections = new ArrayList<>();
 
     public Report(String command, InstantSource time) {
@@ -85,6 +87,10 @@ public final class Report {
 
     public RecoverySection recovery() {
         return recovery;
+    }
+
+    public CheckResult check() {
+        return check;
     }
 
     /** Adds a section that only some commands have. It is written after the others. */
@@ -149,6 +155,11 @@ public final class Report {
         if (!problems.contains(problem)) {
             problems.add(problem);
         }
+    }
+
+    /** For a command that fails because of what others only warn about. */
+    public synchronized void raiseToErrors(Predicate<Problem> fails) {
+        problems.replaceAll(problem -> fails.test(problem) ? problem.asError() : problem);
     }
 
     public synchronized void next(String commandLine) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** A report in one line, for a chat: the verdict, the cluster, the counts and the next step. */
 public final class ReportLine {
@@ -25,21 +26,28 @@ public final class ReportLine {
                         .append(' ')
                         .append(where.isEmpty() ? report.command() : where);
         List<String> counts = counts(report);
-        if (!counts.isEmpty()) {
-            int more = counts.size() - MOST;
-            line.append(": ")
-                    .append(String.join(", ", counts.subList(0, Math.min(MOST, counts.size()))));
-            line.append(more > 0 ? " and " + more + " more" : "");
-        }
         if (counts.isEmpty()) {
-            report.failure().ifPresent(why -> line.append(": ").append(why.summary()));
+            failure(report).ifPresent(why -> line.append(": ").append(why.summary()));
+        } else {
+            line.append(": ").append(atMost(counts));
         }
-        report.qualifier().ifPresent(words -> line.append("; ").append(words));
+        List<String> reasons = report.check().reasons();
+        if (!reasons.isEmpty()) {
+            line.append("; error: ").append(atMost(reasons));
+        }
+        if (reasons.isEmpty()) {
+            report.qualifier().ifPresent(words -> line.append("; ").append(words));
+        }
         report.problems().stream()
                 .filter(problem -> problem.is(ProblemCode.SET_REUSED))
                 .findFirst()
                 .ifPresent(reused -> line.append("; ").append(reused.summary()));
-        List<String> dangers = report.dangers().stream().map(Problem::code).distinct().toList();
+        List<String> dangers =
+                report.dangers().stream()
+                        .filter(danger -> reasons.isEmpty() || !danger.isError())
+                        .map(Problem::code)
+                        .distinct()
+                        .toList();
         if (!dangers.isEmpty()) {
             line.append("; warning: ").append(String.join(", ", dangers));
         }
@@ -54,13 +62,29 @@ public final class ReportLine {
         return line.toString();
     }
 
+    private static String atMost(List<String> items) {
+        int more = items.size() - MOST;
+        String shown = String.join(", ", items.subList(0, Math.min(MOST, items.size())));
+        return more > 0 ? shown + " and " + more + " more" : shown;
+    }
+
+    private static Optional<Problem> failure(Report report) {
+        return report.check().failures().stream()
+                .map(CheckResult.Failure::problem)
+                .findFirst()
+                .or(report::failure);
+    }
+
     /** Of many clusters only what is wrong. */
     private static List<String> counts(Report report) {
         boolean areMany = report.clusters().size() > 1;
+        // The status of a snapshot set does not say why a check has failed, as when it is too old.
+        boolean showsSets = report.check().failures().isEmpty();
         List<String> counts = new ArrayList<>();
         for (SnapshotSet set : report.sets().all()) {
-            if (!areMany || set.verdict() != SnapshotSet.Verdict.RESTORABLE) {
-                counts.add(set.etcd() + " " + set.verdict().word());
+            if (showsSets && (!areMany || set.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
+                String cluster = areMany ? set.cluster() + " " : "";
+                counts.add(cluster + set.etcd() + " " + set.verdict().word());
             }
         }
         if (!counts.isEmpty()) {

@@ -25,10 +25,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What people see of a report, as rows: what is sick comes first and is explained, what is healthy
@@ -74,14 +76,26 @@ public record ReportView(Report report, boolean isVerbose) {
     }
 
     private static List<String> sick(Report report) {
-        return report.status().all().stream()
-                .filter(
-                        etcd ->
-                                etcd.verdict() != Verdict.HEALTHY
-                                        && Outcome.of(etcd.verdict()) == report.outcome())
-                .map(EtcdCluster::cluster)
-                .distinct()
-                .toList();
+        Stream<String> byVerdict =
+                report.status().all().stream()
+                        .filter(etcd -> etcd.verdict() != Verdict.HEALTHY)
+                        .filter(etcd -> Outcome.of(etcd.verdict()) == report.outcome())
+                        .map(EtcdCluster::cluster);
+        Stream<String> byFailure =
+                report.check().failures().stream()
+                        .filter(failure -> failure.outcome() == report.outcome())
+                        .map(CheckResult.Failure::cluster)
+                        .filter(cluster -> !cluster.isEmpty());
+        return Stream.concat(byVerdict, byFailure).distinct().toList();
+    }
+
+    /** The words after the outcome, if that alone or the rows below it would mislead. */
+    public static Optional<String> qualifier(Report report) {
+        boolean isExplainedByVolumes =
+                report.status().all().stream()
+                        .anyMatch(etcd -> Outcome.of(etcd.verdict()) == report.outcome());
+        String codes = isExplainedByVolumes ? "" : report.check().codesOf(report.outcome());
+        return codes.isEmpty() ? report.qualifier() : Optional.of("because of " + codes);
     }
 
     /** The answer of a restore must fit the screen, and it has the most to say. */

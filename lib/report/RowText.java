@@ -55,7 +55,7 @@ public final class RowText {
                         (about.isEmpty() ? report.command() : about)
                                 + region
                                 + (names.isEmpty() ? "" : ": " + names));
-        facts(row.and(report.qualifier().orElse("")).cells(), 0, List.of());
+        facts(row.and(ReportView.qualifier(report).orElse("")).cells(), 0, List.of());
     }
 
     /**

@@ -1,5 +1,6 @@
 //SOURCES ChangeRows.java
 //SOURCES ChangeSection.java
+//SOURCES CheckResult.java
 //SOURCES Console.java
 //SOURCES ExpectedProblems.java
 //SOURCES Finding.java

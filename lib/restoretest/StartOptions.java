@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import data.EtcdPrograms;
 import data.Workplace;
 
+import etcd.RunningEtcd;
+
 import image.Judged;
 
 import picocli.CommandLine.Option;
@@ -72,7 +74,7 @@ public final class StartOptions {
      *
      * @throws Foreseen where this machine cannot do so
      */
-    public void prove(Asked asked, Workplace here, Report report) {
+    public Proof prove(Asked asked, Workplace here, Report report) {
         String doing =
                 "starting "
                         + (asked.data.etcd() + " of " + asked.cluster).replaceFirst(" of $", "");
@@ -89,6 +91,16 @@ public final class StartOptions {
                         "The data has the alarm " + alarm + ", so etcd would refuse writes.";
                 report.add(Problem.warning(code, asked.data.etcd(), summary, code.remedy()));
             }
+            return proof;
+        } catch (RunningEtcd.Starved starved) {
+            String why = doing + ": " + starved.getMessage();
+            Problem unread =
+                    Problem.error(
+                            ProblemCode.DATA_UNREAD,
+                            asked.data.etcd(),
+                            why,
+                            RunningEtcd.Starved.REMEDY);
+            throw new Foreseen(Outcome.UNKNOWN, unread, why, "free -m");
         } catch (EtcdPrograms.MissingEtcd missing) {
             throw new Foreseen(
                     Outcome.UNKNOWN,

@@ -1,3 +1,4 @@
+//SOURCES ConfirmedData.java
 //SOURCES DeletedData.java
 //SOURCES KeepUntil.java
 //SOURCES Labels.java
@@ -11,6 +12,7 @@
 //SOURCES SnapshotTags.java
 //SOURCES UnrecordedVolumes.java
 //SOURCES Vacancies.java
+//SOURCES VanishedCluster.java
 
 /**
  * Sets of snapshots: what to snapshot, what each snapshot must record, and whether a set could bring a quorum back. Pure.

@@ -8,6 +8,7 @@ import cluster.VolumeSummary;
 import command.CommandLines;
 import command.Context;
 import command.Context.Scope;
+import command.UnusableKey;
 
 import report.Launcher;
 import report.RecoverySection.WayStep;
@@ -60,6 +61,9 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
                         Map.of(),
                         now);
         Recovery recovery = RecoveryPlanner.plan(state, done, RecoveryPlanner.MAX_STEPS);
+        if (done.isEmpty() && addKeyRepairs(state)) {
+            return recovery.withoutSteps();
+        }
         List<Step> steps = recovery.steps();
         Optional<PendingWait> wait = PendingWait.among(steps, state).filter(this::isWanted);
         int due = !steps.isEmpty() && steps.get(0) instanceof CommandStep.Save ? 2 : 1;
@@ -80,6 +84,36 @@ public record RecoverySteps(Scope scope, CommandLines commands, Report report, I
             report.recovery().recheck(line(recovery.recheck(), cluster, store));
         }
         return recovery;
+    }
+
+    /**
+     * Returns whether there are any. They replace all other steps, because a volume that a restore
+     * detaches cannot be attached again without its key.
+     */
+    private boolean addKeyRepairs(PlanningState state) {
+        Map<String, String> troubles = state.facts().troubles();
+        List<UnusableKey> keys =
+                state.judgement().judge(state.etcds()).stream()
+                        .flatMap(etcd -> etcd.claimsOfMembers().stream())
+                        .map(claim -> claim.volume().kmsKey())
+                        .distinct()
+                        .filter(troubles::containsKey)
+                        .map(key -> new UnusableKey(key, troubles.get(key)))
+                        .toList();
+        List<WayStep> way = new ArrayList<>();
+        for (UnusableKey key : keys) {
+            Optional<String> repair = key.repair(commands.awsOptions());
+            if (repair.isPresent()) {
+                report.add(key.problem(state.cluster()));
+                way.add(new WayStep(repair.get(), key.remedy(), Duration.ZERO));
+            }
+        }
+        if (!way.isEmpty()) {
+            suggestFirst(way.size(), way);
+            report.recovery().addSteps(way);
+            report.recovery().recheck(commands.verify(state.cluster()));
+        }
+        return !way.isEmpty();
     }
 
     private void suggestFirst(int count, List<WayStep> way) {

@@ -100,7 +100,8 @@ public final class StateStoreReader implements AutoCloseable {
 
     /** No permission would help. */
     private static Problem unlocated(String etcd, String why) {
-        return Problem.note(ProblemCode.STORE_UNREAD, etcd, why, "");
+        String hint = "to check only EC2, omit --state-store and unset KOPS_STATE_STORE";
+        return Problem.note(ProblemCode.STORE_UNREAD, etcd, why, hint);
     }
 
     private static Problem unread(String resource, String why) {

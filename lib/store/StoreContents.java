@@ -68,7 +68,7 @@ public record StoreContents(
         return spec.backupStore(etcd, base);
     }
 
-    /** What could not be read. None of these problems fails a command. */
+    /** What could not be read. These problems fail only a check. */
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(damage);
         problems.addAll(failures());

@@ -4,6 +4,7 @@
 //SOURCES BackupStores.java
 //SOURCES ClusterSpec.java
 //SOURCES ControlFile.java
+//SOURCES ControlFiles.java
 //SOURCES DamagedFile.java
 //SOURCES Lifecycles.java
 //SOURCES StateStoreReader.java

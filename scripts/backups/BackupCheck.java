@@ -17,10 +17,8 @@ import scripts.backups.NewestBackup.Found;
 import scripts.backups.NewestBackup.Status;
 
 import store.BackupFiles;
-import store.BackupFindings;
 import store.BackupStore;
 import store.ClusterSpec;
-import store.Lifecycles;
 import store.StoreContents;
 
 import java.time.Duration;
@@ -45,17 +43,14 @@ public final class BackupCheck {
         RESTORE_TEST
     }
 
-    private final Connection connection;
     private final BackupReader reader;
     private final Depth depth;
     private final Optional<Duration> required;
     private final Report report;
     private final List<NewestBackup> results = new ArrayList<>();
-    private boolean hasFailedRead;
-    private boolean isMarkerInDanger;
 
     /**
-     * @param required the age beyond which the command fails. Without it, all findings are warnings
+     * @param required the age beyond which the check fails; empty for the default
      */
     public BackupCheck(
             Connection connection,
@@ -63,7 +58,6 @@ public final class BackupCheck {
             Depth depth,
             Optional<Duration> required,
             Report report) {
-        this.connection = connection;
         this.reader = new BackupReader(connection, workplace);
         this.depth = depth;
         this.required = required;
@@ -74,36 +68,15 @@ public final class BackupCheck {
         return List.copyOf(results);
     }
 
-    /**
-     * Whether a backup that is required is old, missing or unusable, or etcd-manager is about to
-     * empty the cluster.
-     */
-    public boolean hasFailed() {
-        boolean areFresh =
-                results.stream().filter(NewestBackup::isChecked).allMatch(NewestBackup::isFresh);
-        boolean lacksRequiredBackup = isRequired() && !areFresh;
-        return isMarkerInDanger || lacksRequiredBackup;
-    }
-
-    /** Whether a backup that is required could not be checked. */
-    public boolean isUnknown() {
-        boolean isUnlisted = results.stream().anyMatch(each -> each.status() == Status.UNKNOWN);
-        return isRequired() && (isUnlisted || hasFailedRead);
-    }
-
-    boolean isRequired() {
-        return required.isPresent();
-    }
-
-    Severity severity() {
-        return isRequired() ? Severity.ERROR : Severity.WARNING;
-    }
-
     BackupReader reader() {
         return reader;
     }
 
-    public void check(StoreContents contents, String etcd) {
+    /**
+     * @param isRunning whether a node runs a member. A stopped cluster takes no backups, so their
+     *     age fails the check only if the operator has set a limit
+     */
+    public void check(StoreContents contents, String etcd, boolean isRunning) {
         Optional<BackupStore> store = contents.backupsOf(etcd);
         Optional<String> name = store.flatMap(each -> each.periodic().stream().findFirst());
         Result result;
@@ -124,20 +97,8 @@ public final class BackupCheck {
                         result.found,
                         maxAge(contents.spec(), etcd));
         results.add(newest);
-        storeProblem(newest, contents).ifPresent(report::add);
-    }
-
-    /** Checks the control files and lifecycle rules of the stores whose backups were checked. */
-    public void checkControlFiles(List<BackupStore> stores) {
-        List<Problem> found = new ArrayList<>();
-        for (BackupStore store : stores) {
-            boolean lacksMarker = store.marker() == BackupStore.Marker.MISSING;
-            found.addAll(
-                    BackupFindings.dangers(store, lacksMarker ? severity() : Severity.WARNING));
-        }
-        found.addAll(Lifecycles.dangers(connection, stores, report.startedAt(), severity()));
-        found.forEach(report::add);
-        isMarkerInDanger |= found.stream().anyMatch(each -> each.severity() == Severity.ERROR);
+        boolean isDue = isRunning || required.isPresent();
+        ageProblem(newest).ifPresent(late -> report.add(isDue ? late.asError() : late));
     }
 
     private record Result(Status status, Optional<Found> found) {}
@@ -166,7 +127,7 @@ public final class BackupCheck {
             return unusable(Status.INCOMPLETE, listed, "a file is missing or empty");
         }
         if (files.isArchived()) {
-            report.add(files.archivedProblem(severity()));
+            report.add(files.archivedProblem(Severity.ERROR));
             return new Result(Status.ARCHIVED, Optional.of(listed));
         }
         return depth == Depth.LISTING
@@ -203,41 +164,18 @@ public final class BackupCheck {
 
     private Result unusable(Status status, Found listed, String why) {
         String summary = "The latest S3 backup is not restorable: " + why + ".";
-        report.add(problem(ProblemCode.BACKUP_DAMAGED, listed.files().url(), summary));
+        report.add(problem(ProblemCode.BACKUP_DAMAGED, listed.files().url(), summary).asError());
         return new Result(status, Optional.of(listed));
     }
 
-    /** A denial fails only a restore test, because deployed IAM policies must keep working. */
     private void unread(Found listed, String what, BackupReader.Unread unread) {
-        boolean isOptional = unread.isDenied() && depth != Depth.RESTORE_TEST;
-        hasFailedRead |= !isOptional;
-        Severity severity = isOptional ? Severity.WARNING : severity();
+        String url = listed.files().url();
         report.add(
-                new Problem(
-                        ProblemCode.BACKUP_UNREAD.word(),
-                        severity,
-                        listed.files().url(),
-                        what + unread.why(),
-                        unread.hint()));
+                Problem.error(ProblemCode.BACKUP_UNREAD, url, what + unread.why(), unread.hint()));
     }
 
-    private Optional<Problem> storeProblem(NewestBackup newest, StoreContents contents) {
+    private Optional<Problem> ageProblem(NewestBackup newest) {
         String of = newest.etcd() + " of " + newest.cluster();
-        if (newest.status() == Status.UNKNOWN && isRequired()) {
-            Optional<Problem> cause =
-                    contents.only(List.of(newest.etcd())).problems().stream().findFirst();
-            String summary =
-                    "The S3 backups of "
-                            + of
-                            + " were not checked."
-                            + cause.map(found -> " Cause: " + found.summary()).orElse("");
-            return Optional.of(
-                    Problem.error(
-                            ProblemCode.STORE_UNREAD,
-                            newest.store(),
-                            summary,
-                            cause.map(Problem::hint).orElse("")));
-        }
         if (newest.status() == Status.MISSING) {
             return Optional.of(
                     problem(
@@ -258,8 +196,7 @@ public final class BackupCheck {
         return Optional.of(problem(ProblemCode.STALE_BACKUP, newest.store(), summary));
     }
 
-    private Problem problem(ProblemCode code, String resource, String summary) {
-        return new Problem(
-                code.word(), severity(), resource, summary, ProblemCode.STALE_BACKUP.remedy());
+    private static Problem problem(ProblemCode code, String resource, String summary) {
+        return Problem.warning(code, resource, summary, ProblemCode.STALE_BACKUP.remedy());
     }
 }

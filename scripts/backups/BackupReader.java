@@ -12,6 +12,7 @@ import data.OpenedBackup;
 import data.Workplace;
 
 import etcd.PrivateFolder;
+import etcd.RunningEtcd;
 
 import image.EtcdVersion;
 import image.Flaw;
@@ -40,12 +41,8 @@ final class BackupReader {
 
     record Damaged(String why) implements Reading {}
 
-    /**
-     * The failure says nothing about the backup.
-     *
-     * @param isDenied a deployed IAM policy may not allow the read
-     */
-    record Unread(String why, String hint, boolean isDenied) implements Reading {}
+    /** The failure says nothing about the backup. */
+    record Unread(String why, String hint) implements Reading {}
 
     private final Connection connection;
     private final Workplace workplace;
@@ -90,7 +87,7 @@ final class BackupReader {
             BackupStart.run(folder, version, contents, workplace);
             return Optional.empty();
         } catch (EtcdPrograms.MissingEtcd missing) {
-            return Optional.of(new Unread(missing.getMessage(), missing.remedy(), false));
+            return Optional.of(new Unread(missing.getMessage(), missing.remedy()));
         } catch (IOException e) {
             return Optional.of(onThisMachine(e));
         }
@@ -100,14 +97,14 @@ final class BackupReader {
         boolean isDenied = failure.kind() == AwsFailure.Kind.DENIED;
         return new Unread(
                 failure.getMessage(),
-                failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""),
-                isDenied);
+                failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""));
     }
 
     private Unread onThisMachine(Exception cause) {
-        return new Unread(
-                cause.getMessage(),
-                "df -h " + CommandWords.quoted(workplace.folder().toString()),
-                false);
+        String hint =
+                cause instanceof RunningEtcd.Starved
+                        ? RunningEtcd.Starved.REMEDY
+                        : "df -h " + CommandWords.quoted(workplace.folder().toString());
+        return new Unread(cause.getMessage(), hint);
     }
 }

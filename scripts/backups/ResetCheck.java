@@ -2,9 +2,10 @@ package scripts.backups;
 
 import data.DatabaseSummary;
 
-import image.ClusterIdentity;
 import image.KeyCopy;
 import image.Revisions.Revision;
+
+import sets.ConfirmedData;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class ResetCheck {
         while (hasNext()) {
             Point earlier = points.remove(0);
             if (current.identity().predates(earlier.at)) {
-                if (current.identity().predates(now.minus(ClusterIdentity.KEPT_AFTER))) {
+                if (current.identity().predates(now.minus(ConfirmedData.AFTER_RESET))) {
                     return Optional.empty();
                 }
                 continue;

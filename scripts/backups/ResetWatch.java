@@ -4,7 +4,7 @@ import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 
-import command.CommandLines;
+import command.Context;
 
 import data.DatabaseSummary;
 import data.Workplace;
@@ -14,11 +14,10 @@ import image.Revisions.Revision;
 
 import inventory.Freshness;
 
-import report.Report;
-
 import scripts.backups.ResetCheck.Point;
 import scripts.backups.ResetCheck.Reset;
 
+import sets.ConfirmedData;
 import sets.SnapshotSet;
 
 import store.BackupFiles;
@@ -26,43 +25,23 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Gives the recovery points of each cluster to {@link ResetCheck}, and reports a reset. */
 public final class ResetWatch {
     private final BackupCheck backups;
     private final SetReader sets;
-    private final Report report;
-    private final CommandLines commands;
-    private final Map<String, Boolean> isReset = new TreeMap<>();
+    private final Context ops;
 
     public ResetWatch(
-            BackupCheck backups,
-            Inspection inspection,
-            Workplace workplace,
-            Report report,
-            CommandLines commands) {
+            Context ops, BackupCheck backups, Inspection inspection, Workplace workplace) {
+        this.ops = ops;
         this.backups = backups;
-        this.sets = new SetReader(inspection, workplace, report::add);
-        this.report = report;
-        this.commands = commands;
-    }
-
-    /** By cluster. */
-    public Map<String, Boolean> results() {
-        return Collections.unmodifiableMap(isReset);
-    }
-
-    /** A reset fails the command only if backups are required. */
-    public boolean hasFailed() {
-        return isReset.containsValue(true) && backups.isRequired();
+        this.sets = new SetReader(inspection, workplace, ops.report()::add);
     }
 
     /**
@@ -72,9 +51,10 @@ public final class ResetWatch {
     public void check(Freshness main, Optional<BackupStore> store) {
         List<Point> points = new ArrayList<>(ofSets(main));
         store.ifPresent(each -> points.addAll(ofBackups(main.cluster(), each)));
-        Optional<Reset> reset = ResetCheck.find(points, report.startedAt());
-        isReset.put(main.cluster(), reset.isPresent());
-        reset.ifPresent(found -> report(main.cluster(), found, points));
+        Instant confirmedAt = ConfirmedData.at(main.all()).orElse(Instant.MIN);
+        points.removeIf(point -> point.at().isBefore(confirmedAt));
+        ResetCheck.find(points, ops.report().startedAt())
+                .ifPresent(found -> report(main.cluster(), found, points));
     }
 
     private List<Point> ofSets(Freshness main) {
@@ -121,15 +101,19 @@ public final class ResetWatch {
     }
 
     private Optional<DatabaseSummary> read(BackupFiles files, Consumer<Revision> listener) {
-        if (backups.reader().read(files, false, listener) instanceof BackupReader.Intact intact) {
+        BackupReader.Reading reading = backups.reader().read(files, false, listener);
+        if (reading instanceof BackupReader.Intact intact) {
             return Optional.of(intact.contents());
         }
-        report.add(
-                Problem.note(
-                        ProblemCode.BACKUP_UNREAD,
-                        files.url(),
-                        "The backup is unreadable, so it was not checked for a reset.",
-                        ""));
+        String skipped = "The backup was not checked for a reset: ";
+        if (reading instanceof BackupReader.Unread unread) {
+            ProblemCode code = ProblemCode.BACKUP_UNREAD;
+            ops.report()
+                    .add(Problem.error(code, files.url(), skipped + unread.why(), unread.hint()));
+        } else {
+            ProblemCode code = ProblemCode.BACKUP_DAMAGED;
+            ops.report().add(Problem.note(code, files.url(), skipped + "it is damaged", ""));
+        }
         return Optional.empty();
     }
 
@@ -150,31 +134,8 @@ public final class ResetWatch {
                 points.stream()
                         .filter(point -> point.isSet() && !point.at().isAfter(reset.before().at()))
                         .max(Comparator.comparing(Point::at));
-        String hint =
-                lastGood.map(
-                                set ->
-                                        "protect the snapshot set "
-                                                + set.name()
-                                                + " with --keep-for, then ")
-                        .orElse("");
-        report.add(
-                new Problem(
-                        ProblemCode.CLUSTER_RESET.word(),
-                        backups.severity(),
-                        cluster,
-                        summary,
-                        hint + "run recover. See runbooks/cluster-reset.md"));
-        lastGood.ifPresent(
-                set ->
-                        report.next(
-                                commands.of(
-                                        "snapshot-all",
-                                        "--cluster",
-                                        cluster,
-                                        "--set",
-                                        set.name(),
-                                        "--keep-for",
-                                        "30d")));
-        report.next(commands.of("recover", "--cluster", cluster));
+        String ifLost = "to get the earlier data back, see runbooks/cluster-reset.md";
+        new ResetAdvice(ops, cluster).report(summary, ifLost, lastGood.map(Point::name));
+        ops.report().next(ops.commands().withStore(List.of("recover", "--cluster", cluster)));
     }
 }

@@ -49,12 +49,18 @@ final class SetReader {
             Path database = folder.path().resolve("db");
             MemberFiles.extractDatabase(workplace.volumes(), member, copy, database);
             return Optional.of(DatabaseSummary.of(database, listener));
-        } catch (AwsFailure | Flaw | IOException | UncheckedIOException e) {
-            String summary =
-                    "The snapshot set was not checked for a reset: " + e.getMessage() + ".";
-            problems.accept(Problem.note(ProblemCode.DATA_UNREAD, set.set(), summary, ""));
-            return Optional.empty();
+        } catch (Flaw damaged) {
+            problems.accept(skipped(set, ProblemCode.MEMBER_DAMAGED, damaged));
+        } catch (AwsFailure | IOException | UncheckedIOException unread) {
+            problems.accept(skipped(set, ProblemCode.DATA_UNREAD, unread));
         }
+        return Optional.empty();
+    }
+
+    private static Problem skipped(SnapshotSet set, ProblemCode code, Exception cause) {
+        String summary =
+                "The snapshot set was not checked for a reset: " + cause.getMessage() + ".";
+        return Problem.note(code, set.set(), summary, "");
     }
 
     private Optional<Inspected> newestMember(SnapshotSet set) {

@@ -8,29 +8,25 @@ import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.Volume;
 
-import command.CommandLines;
+import command.Context;
 
 import image.ClusterIdentity;
 
 import inventory.Freshness;
 import inventory.Replacement;
 
-import report.Report;
 import report.TimeText;
 
+import sets.ConfirmedData;
 import sets.SnapshotSet;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Reports the dangers that EC2 shows for the volumes of an etcd cluster whose sets look fresh. */
-public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
-    /** How long blank volumes are reported. EC2 never shows that their data was restored. */
-    private static final Duration RESET_ALARM = Duration.ofDays(7);
-
+public record VolumeDangers(Facts facts, Context ops) {
     /**
      * EC2 allows five pending snapshots of a volume, and counts failed ones until they are deleted
      * (EC2 API reference, ConcurrentSnapshotLimitExceeded).
@@ -43,7 +39,8 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
         }
         List<SnapshotSet> withData =
                 sets.all().stream().filter(SnapshotSet::hasCompletedQuorum).toList();
-        Instant since = report.startedAt().minus(RESET_ALARM);
+        Instant earliest = ops.report().startedAt().minus(ConfirmedData.AFTER_RESET);
+        Instant since = ConfirmedData.at(sets.all()).filter(earliest::isBefore).orElse(earliest);
         for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
             if (at.filter(since::isBefore).isPresent() && !isDataCompared(sets, at.get())) {
@@ -67,17 +64,10 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
                                 + " onto them, later backups are of an empty cluster. The last"
                                 + " snapshot set of the old volumes is %s.")
                         .formatted(etcd.etcd(), etcd.cluster(), TimeText.minute(at), last.set());
-        String hint =
-                "run verify-snapshots --inspect, or check your objects. If they are gone, see"
-                        + " runbooks/cluster-deleted.md, Blank volumes already exist";
-        report.add(Problem.warning(ProblemCode.CLUSTER_RESET, etcd.cluster(), summary, hint));
-        List<String> ofSet = List.of("--cluster", etcd.cluster(), "--set", last.set());
-        report.next(
-                commands.of(
-                        List.of("snapshot-all"),
-                        ofSet,
-                        List.of("--keep-for", "30d"),
-                        commands.stateStore()));
+        String ifLost =
+                "check your objects. If they are gone, see runbooks/cluster-deleted.md, Blank"
+                        + " volumes already exist";
+        new ResetAdvice(ops, etcd.cluster()).report(summary, ifLost, Optional.of(last.set()));
     }
 
     /** A failed snapshot holds no data, so its deletion is safe to paste. */
@@ -95,9 +85,11 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
                 String deletions =
                         failed.stream().map(this::deletion).collect(Collectors.joining(" && "));
                 String hint = "remove the cause, then delete them with the printed command";
-                report.add(
-                        Problem.warning(ProblemCode.SNAPSHOT_FAILED, volume.id(), summary, hint));
-                report.next(deletions);
+                ops.report()
+                        .add(
+                                Problem.error(
+                                        ProblemCode.SNAPSHOT_FAILED, volume.id(), summary, hint));
+                ops.report().next(deletions);
             }
         }
     }
@@ -105,6 +97,6 @@ public record VolumeDangers(Facts facts, CommandLines commands, Report report) {
     private String deletion(Snapshot failed) {
         return "aws ec2 delete-snapshot --snapshot-id "
                 + CommandWords.quoted(failed.id())
-                + commands.awsOptions();
+                + ops.commands().awsOptions();
     }
 }

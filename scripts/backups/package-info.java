@@ -2,8 +2,10 @@
 //SOURCES BackupReader.java
 //SOURCES BackupView.java
 //SOURCES NewestBackup.java
+//SOURCES ResetAdvice.java
 //SOURCES ResetCheck.java
 //SOURCES ResetWatch.java
+//SOURCES RestoreTests.java
 //SOURCES SetReader.java
 //SOURCES VolumeDangers.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1

@@ -24,24 +24,25 @@ import java.util.TreeMap;
 /**
  * One kops cluster: the etcd clusters that need a recent snapshot set, and their current members.
  */
-final class CheckedCluster {
+public final class CheckedCluster {
     private final Context.Scope scope;
     private final String name;
     private final Clusters index;
     private final List<SnapshotSet> sets;
     private final boolean isLost;
-    private final boolean hasStateStore;
+    private final Optional<StoreContents> store;
     private final boolean isAfterDrill;
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
 
-    CheckedCluster(Context.Scope scope, Survey survey, String name, Optional<StoreContents> store) {
+    public CheckedCluster(
+            Context.Scope scope, Survey survey, String name, Optional<StoreContents> store) {
         this.scope = scope;
         this.name = name;
         index = store.map(contents -> contents.addTo(survey.index())).orElse(survey.index());
         sets = survey.sets().getOrDefault(name, List.of());
         isLost = survey.lost().contains(name);
-        hasStateStore = store.isPresent();
+        this.store = store;
         isAfterDrill = hasVolumes() && Copies.isAfterDrill(index.facts(), name, snapshots());
         // The volumes that a drill has left in a backup region say nothing about the cluster.
         etcds = isAfterDrill ? List.of() : judgeVolumes();
@@ -78,12 +79,26 @@ final class CheckedCluster {
         return isLost;
     }
 
-    boolean hasStateStore() {
-        return hasStateStore;
+    /** Empty if no state store is named, or the cluster is long gone. */
+    Optional<StoreContents> store() {
+        return store;
     }
 
     boolean hasVolumes() {
         return index.names().contains(name);
+    }
+
+    /** Whether the etcd cluster has any volume, even a mis-tagged one. */
+    boolean hasVolumesOf(String etcd) {
+        return etcds.stream()
+                .anyMatch(each -> each.etcd().equals(etcd) && !each.claims().isEmpty());
+    }
+
+    /** Whether a node runs one of its members, so that etcd-manager should be taking backups. */
+    boolean isRunning(String etcd) {
+        return etcds.stream()
+                .anyMatch(
+                        each -> each.etcd().equals(etcd) && !each.running(index.facts()).isEmpty());
     }
 
     boolean isUnhealthy() {

@@ -1,6 +1,5 @@
 package scripts.freshness;
 
-import cluster.Clusters;
 import cluster.EtcdCluster;
 
 import command.Context;
@@ -11,11 +10,12 @@ import inventory.Freshness;
 
 import scripts.backups.VolumeDangers;
 
+import sets.SetFindings;
 import sets.SnapshotSet;
-
-import store.StoreContents;
+import sets.VanishedCluster;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,13 +30,16 @@ import java.util.TreeSet;
 public final class FreshnessCheck {
     private final Context ops;
     private final Duration maxAge;
+    private final Optional<Duration> maxSkew;
     private final Inspection inspection;
     private final List<Freshness> results = new ArrayList<>();
     private final Set<String> needNewSet = new TreeSet<>();
 
-    public FreshnessCheck(Context ops, Duration maxAge, Inspection inspection) {
+    public FreshnessCheck(
+            Context ops, Duration maxAge, Optional<Duration> maxSkew, Inspection inspection) {
         this.ops = ops;
         this.maxAge = maxAge;
+        this.maxSkew = maxSkew;
         this.inspection = inspection;
     }
 
@@ -45,78 +48,96 @@ public final class FreshnessCheck {
         return List.copyOf(results);
     }
 
-    /** The latest restorable snapshot set of each etcd cluster that has one. */
-    public List<SnapshotSet> latestSets() {
-        return results.stream().flatMap(result -> result.counts().stream()).toList();
-    }
-
     /** The clusters that are stale, and have volumes of which snapshot-all can take a new set. */
     Set<String> needNewSet() {
         return Collections.unmodifiableSet(needNewSet);
     }
 
     /** Checks one kops cluster, and reports what keeps it from getting a new snapshot set. */
-    public void check(Survey survey, String name, Optional<StoreContents> store) {
-        CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, store);
-        if (cluster.isUnhealthy() || cluster.isLost()) {
-            // It comes before any advice to take a snapshot set.
-            ops.report().next(ops.commands().of("verify-quorum-volumes", "--cluster", name));
-        }
+    public List<Freshness> check(Survey survey, CheckedCluster cluster) {
         MissingVolumes missing = new MissingVolumes(ops, cluster);
         cluster.removed().forEach(missing::noteRemoved);
-
-        List<Freshness> staleWithoutVolumes = new ArrayList<>();
+        List<Freshness> checked = new ArrayList<>();
         for (Map.Entry<String, List<String>> entry : cluster.members().entrySet()) {
             String etcd = entry.getKey();
             List<String> members = entry.getValue();
             List<SnapshotSet> sets = cluster.setsOf(etcd);
-            boolean hasOnlySets = members.isEmpty() && !sets.isEmpty();
-            if (members.isEmpty() && !cluster.needsSetsWithoutVolumes()) {
-                if (hasOnlySets) {
-                    missing.noteSkipped(etcd);
-                }
-                continue;
-            }
-            Freshness result =
-                    Freshness.of(
-                            name,
-                            etcd,
-                            members,
-                            sets,
-                            survey.unusableKeys(),
-                            inspection::proof,
-                            maxAge,
-                            survey.now());
-            results.add(result);
-            // A lost cluster needs a recovery, and no advice about its snapshot sets.
-            boolean needsAdvice = result.stale().isPresent() && !cluster.isLost();
-            if (needsAdvice && hasOnlySets) {
-                staleWithoutVolumes.add(result);
-            } else if (needsAdvice) {
-                needNewSet.add(name);
+            boolean isExpected =
+                    cluster.needsSetsWithoutVolumes() || hasVanished(cluster, etcd, survey);
+            if (!members.isEmpty() || isExpected) {
+                checked.add(
+                        Freshness.of(
+                                cluster.name(),
+                                etcd,
+                                members,
+                                sets,
+                                survey.unusableKeys().keySet(),
+                                inspection::proof,
+                                maxAge,
+                                survey.now()));
+            } else if (!sets.isEmpty()) {
+                missing.noteSkipped(etcd);
             }
         }
+        results.addAll(checked);
+        checked.forEach(this::report);
+        advise(survey, cluster, checked);
+        return checked;
+    }
 
-        if (!staleWithoutVolumes.isEmpty()) {
-            missing.adviseOn(staleWithoutVolumes);
+    /** Whether an etcd cluster has just lost all its volumes, while the others still have some. */
+    private boolean hasVanished(CheckedCluster cluster, String etcd, Survey survey) {
+        Instant since = survey.now().minus(maxAge);
+        Optional<SnapshotSet> last = cluster.setsOf(etcd).stream().findFirst();
+        return cluster.hasVolumes()
+                && !cluster.hasVolumesOf(etcd)
+                && last.filter(set -> VanishedCluster.expectsVolumes(set, since)).isPresent();
+    }
+
+    private void report(Freshness result) {
+        ops.report().add(result.problem());
+        result.failures().forEach(ops.report()::add);
+        SetFindings.of(result.counts().stream().toList(), false, maxSkew)
+                .forEach(ops.report()::add);
+        ops.report().raiseToErrors(result.proof().against()::containsValue);
+    }
+
+    /** The most urgent command comes first. A new snapshot set is advised after all of them. */
+    private void advise(Survey survey, CheckedCluster cluster, List<Freshness> checked) {
+        boolean areKeysUsable = new KeyCheck(ops, survey).check(cluster, checked);
+        if (cluster.isUnhealthy() || cluster.isLost()) {
+            ops.report().next(ops.commands().verify(cluster.name()));
         }
-        cluster.etcds().stream().filter(this::isStale).forEach(missing::warnOfMembers);
-        cluster.etcds().forEach(etcd -> reportDangers(etcd, cluster.index()));
-    }
+        if (cluster.isLost()) {
+            return; // It needs a recovery, and no advice about its snapshot sets.
+        }
 
-    private void reportDangers(EtcdCluster etcd, Clusters index) {
-        VolumeDangers dangers = new VolumeDangers(index.facts(), ops.commands(), ops.report());
-        dangers.checkFailedSnapshots(etcd, index.records(etcd.cluster(), etcd.etcd()));
-        resultOf(etcd).ifPresent(result -> dangers.checkForReset(etcd, result));
-    }
+        MissingVolumes missing = new MissingVolumes(ops, cluster);
+        List<Freshness> withoutVolumes = new ArrayList<>();
+        for (Freshness result : checked) {
+            boolean isStale = result.stale().isPresent();
+            boolean hasOnlySets =
+                    cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
+            if (isStale && hasOnlySets || hasVanished(cluster, result.etcd(), survey)) {
+                withoutVolumes.add(result);
+            } else if (isStale && areKeysUsable) {
+                needNewSet.add(cluster.name());
+            }
+        }
+        if (!withoutVolumes.isEmpty()) {
+            missing.adviseOn(withoutVolumes);
+        }
 
-    private boolean isStale(EtcdCluster etcd) {
-        return resultOf(etcd).flatMap(Freshness::stale).isPresent();
-    }
-
-    private Optional<Freshness> resultOf(EtcdCluster etcd) {
-        return results.stream()
-                .filter(of -> of.cluster().equals(etcd.cluster()) && of.etcd().equals(etcd.etcd()))
-                .findFirst();
+        VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
+        for (EtcdCluster etcd : cluster.etcds()) {
+            Optional<Freshness> result =
+                    checked.stream().filter(of -> of.etcd().equals(etcd.etcd())).findFirst();
+            if (result.flatMap(Freshness::stale).isPresent()) {
+                missing.warnOfMembers(etcd);
+            }
+            dangers.checkFailedSnapshots(
+                    etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
+            result.ifPresent(sets -> dangers.checkForReset(etcd, sets));
+        }
     }
 }

@@ -2,44 +2,74 @@ package scripts.freshness;
 
 import cluster.CommandWords;
 import cluster.Problem;
-import cluster.Problem.Severity;
+import cluster.ProblemCode;
+import cluster.Reason;
+import cluster.ReportCode;
 
 import command.Context;
 import command.OutputFile;
 
 import inventory.Freshness;
 
+import report.CheckResult;
 import report.Foreseen;
 import report.Launcher;
 import report.Outcome;
 import report.Report;
 
-import scripts.backups.BackupCheck;
-import scripts.backups.ResetWatch;
+import scripts.backups.NewestBackup;
 import scripts.metrics.SetMetrics;
 
-import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds the results of all checks to the report, and combines them into the outcome. */
-public record FreshnessReport(
-        Context ops,
-        Survey survey,
-        FreshnessCheck sets,
-        BackupCheck backups,
-        ResetWatch resets,
-        Optional<Duration> maxSkew) {
+/** Concludes the check, and writes its counts, advice and metrics. */
+public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
+    /** With these, a quorum can still be restored. Every other error makes the check stale. */
+    private static final ReportCode[] DEGRADING = {
+        Reason.Code.SKEWED_SET,
+        Reason.Code.DUPLICATE_MEMBER,
+        ProblemCode.MEMBER_DAMAGED,
+        ProblemCode.MEMBERS_MIXED,
+        ProblemCode.NO_FILE_SYSTEM,
+        ProblemCode.ALARM_ACTIVE,
+        ProblemCode.SNAPSHOT_FAILED
+    };
 
-    /** Adds the snapshot sets, their counts and problems, and the command that takes a new one. */
-    public void addSets() {
+    /** A section of runbooks/scheduled-backups.md explains these. */
+    private static final ReportCode[] OF_BACKUPS = {
+        ProblemCode.STALE_BACKUP,
+        ProblemCode.NO_BACKUP,
+        ProblemCode.BACKUP_DAMAGED,
+        ProblemCode.BACKUP_IN_ARCHIVE,
+        ProblemCode.MARKER_MISSING,
+        ProblemCode.MARKER_EMPTY,
+        ProblemCode.MARKER_EXPIRES,
+        ProblemCode.COMMAND_WAITING
+    };
+
+    public Outcome conclude() {
+        Report report = ops.report();
+        addSets();
+        if (sets.results().isEmpty() && report.failure().isEmpty()) {
+            report.add(Problem.error(ProblemCode.NO_SET, "", ProblemCode.NO_SET.sentence()));
+        }
+        adviseNewSet();
+        adviseOnBackups();
+        return report.check()
+                .conclude(
+                        Outcome.FRESH,
+                        error -> error.is(DEGRADING) ? Outcome.DEGRADED : Outcome.STALE);
+    }
+
+    private void addSets() {
         Report report = ops.report();
         List<Freshness> results = sets.results();
         List<SnapshotSet> all = results.stream().flatMap(result -> result.all().stream()).toList();
@@ -50,10 +80,6 @@ public record FreshnessReport(
         report.count("fresh", results.size() - stale);
         report.count("stale", stale);
         SnapshotSets.byVerdict(all).forEach(report::count);
-        results.forEach(result -> report.add(result.problem()));
-        results.forEach(result -> result.failures().forEach(report::add));
-        skewProblems().forEach(report::add);
-        adviseNewSet();
     }
 
     private static Stream<SnapshotSet> shownSets(Freshness result) {
@@ -62,25 +88,40 @@ public record FreshnessReport(
         return Stream.concat(result.counts().stream(), skipped);
     }
 
-    private List<Problem> skewProblems() {
-        return SetFindings.of(sets.latestSets(), false, maxSkew);
-    }
-
     private void adviseNewSet() {
         List<String> stale = List.copyOf(sets.needNewSet());
         if (!stale.isEmpty()) {
             List<String> named = stale.size() == 1 ? List.of("--cluster", stale.get(0)) : List.of();
-            ops.report().next(ops.commands().of(List.of("snapshot-all"), named));
+            List<String> store = ops.commands().stateStore();
+            ops.report().next(ops.commands().of(List.of("snapshot-all"), named, store));
         }
     }
 
-    /** Call it after {@link #addSets}, because it counts the dangers in the report. */
-    public void writeMetrics(Path file) {
-        int dangers = ops.report().dangers().size() + survey.lost().size();
-        SetMetrics.Run run = new SetMetrics.Run(ops.scope().cluster(), survey.now(), dangers);
+    private void adviseOnBackups() {
+        if (ops.report().problems().stream().anyMatch(p -> p.isError() && p.is(OF_BACKUPS))) {
+            String runbook = "runbooks/scheduled-backups.md";
+            String heading = "S3 backups have stopped";
+            ops.report().next(Launcher.readLine(runbook, heading, ops.console().env()));
+        }
+    }
+
+    /**
+     * Call it after {@link #conclude}.
+     *
+     * @param failed the snapshot sets that have failed the restore test
+     */
+    public void writeMetrics(Path file, List<NewestBackup> backups, Set<SnapshotSet> failed) {
+        Report report = ops.report();
+        long dangers = report.problems().stream().filter(CheckResult::isAlarming).count();
+        Set<String> reset =
+                report.check().failures().stream()
+                        .filter(failure -> failure.problem().is(ProblemCode.CLUSTER_RESET))
+                        .map(CheckResult.Failure::cluster)
+                        .collect(Collectors.toSet());
+        SetMetrics.Run run =
+                new SetMetrics.Run(ops.scope().cluster(), survey.now(), dangers, reset, failed);
         String region = ops.session().connection().region();
-        String text =
-                SetMetrics.of(region, sets.results(), backups.results(), resets.results(), run);
+        String text = SetMetrics.of(region, sets.results(), backups, run);
         try {
             new OutputFile(file).write(text, ops::say);
         } catch (IOException e) {
@@ -89,37 +130,5 @@ public record FreshnessReport(
             String code = e.getClass().getSimpleName();
             throw new Foreseen(Outcome.UNKNOWN, code, what, "df -h " + folder);
         }
-    }
-
-    public void adviseOnBackups() {
-        if (backups.hasFailed()) {
-            String runbook = "runbooks/scheduled-backups.md";
-            String heading = "S3 backups have stopped";
-            ops.report().next(Launcher.readLine(runbook, heading, ops.console().env()));
-        }
-    }
-
-    /**
-     * @param restoreTests what the restore tests of --start say together
-     */
-    public Outcome outcome(Outcome restoreTests) {
-        List<Freshness> results = sets.results();
-        boolean lacksRecentSet =
-                results.isEmpty() || results.stream().anyMatch(of -> of.stale().isPresent());
-        boolean lacksUsableSet = lacksRecentSet || restoreTests == Outcome.LOST;
-        boolean isDataInDanger = backups.hasFailed() || resets.hasFailed();
-        boolean isAnyClusterLost = !survey.lost().isEmpty();
-        if (lacksUsableSet || isDataInDanger || isAnyClusterLost) {
-            return Outcome.STALE;
-        }
-        boolean isAnySetUnread =
-                results.stream().anyMatch(of -> of.proof().isOpen(of.counts().orElseThrow()));
-        if (isAnySetUnread || backups.isUnknown()) {
-            return Outcome.UNKNOWN;
-        }
-        boolean isSkewed = skewProblems().stream().anyMatch(p -> p.severity() == Severity.ERROR);
-        boolean hasBadData = results.stream().anyMatch(of -> !of.proof().against().isEmpty());
-        boolean hasFailedStart = restoreTests == Outcome.DEGRADED;
-        return isSkewed || hasBadData || hasFailedStart ? Outcome.DEGRADED : Outcome.FRESH;
     }
 }

@@ -2,7 +2,6 @@ package scripts.freshness;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
-import cluster.OwnTags;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -15,7 +14,7 @@ import command.Context;
 import inventory.Copies;
 import inventory.Freshness;
 
-import sets.SnapshotSet;
+import sets.VanishedCluster;
 
 import java.util.List;
 import java.util.Optional;
@@ -41,9 +40,9 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
     }
 
     /**
-     * @param stale the etcd clusters of which only old snapshot sets remain
+     * @param gone the etcd clusters of which only snapshot sets remain
      */
-    void adviseOn(List<Freshness> stale) {
+    void adviseOn(List<Freshness> gone) {
         boolean hasMembers =
                 cluster.members().values().stream().anyMatch(names -> !names.isEmpty());
         boolean hasUnselectedVolumes = !ops.scope().etcds().isEmpty() && cluster.hasVolumes();
@@ -51,7 +50,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
         if (!hasMembers && copy.isPresent()) {
             adviseNewCopy(copy.get());
         } else if (hasMembers || hasUnselectedVolumes) {
-            stale.forEach(this::adviseOnEtcd);
+            gone.forEach(this::adviseOnEtcd);
         } else {
             String prune =
                     ops.commands()
@@ -82,20 +81,15 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
         String name = cluster.name();
         boolean isRequired = QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd());
         boolean isKnownToBeRemoved = cluster.index().isRemoved(name, gone.etcd());
-        if (isRequired || cluster.hasStateStore() || isKnownToBeRemoved) {
+        if (isRequired || cluster.store().isPresent() || isKnownToBeRemoved) {
             String what = "no volumes remain for " + gone.etcd() + " of " + name;
             String hint = "run verify-quorum-volumes";
-            ops.report().add(Problem.warning(ProblemCode.CLUSTER_GONE, name, what, hint));
+            ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
             ops.report().next(ops.commands().verify(name));
         } else {
-            adviseIfRemoved(gone.etcd(), tagAsRemoved(gone.all().get(0)));
+            String options = ops.commands().awsOptions();
+            adviseIfRemoved(gone.etcd(), VanishedCluster.markRemoved(gone.all().get(0), options));
         }
-    }
-
-    private String tagAsRemoved(SnapshotSet last) {
-        String ids = CommandWords.quoted(last.snapshots().stream().map(Snapshot::id).toList());
-        return "aws ec2 create-tags --resources %s --tags Key=%s,Value=%s%s"
-                .formatted(ids, OwnTags.STATE, OwnTags.REMOVED, ops.commands().awsOptions());
     }
 
     /** Otherwise the check fails for ever, because no new snapshot set can be taken. */
@@ -103,7 +97,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
         String name = cluster.name();
         String what = "snapshot sets of " + name + " exist, but no volumes remain for " + subject;
         String hint = "if you removed " + subject + " intentionally: " + command;
-        ops.report().add(Problem.warning(ProblemCode.CLUSTER_GONE, name, what, hint));
+        ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
         ops.report().next(command);
     }
 

@@ -1,6 +1,5 @@
 package scripts.freshness;
 
-import cluster.Clusters;
 import cluster.QuorumJudgement;
 
 import command.Context;
@@ -13,15 +12,14 @@ import scripts.backups.BackupCheck;
 import scripts.backups.NewestBackup;
 import scripts.backups.ResetWatch;
 
-import store.BackupStore;
 import store.BackupStores;
+import store.ControlFiles;
 import store.StoreContents;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Reads each cluster's state store, if one is named, and checks the S3 backups of the etcd clusters
@@ -30,73 +28,63 @@ import java.util.TreeMap;
 public final class StateStoreCheck {
     private final Context ops;
     private final BackupStores stores;
-    private final Map<String, StoreContents> byCluster = new TreeMap<>();
-    private List<NewestBackup> newestBackups = List.of();
+    private final BackupCheck backups;
+    private boolean hasReadAny;
 
-    public StateStoreCheck(Context ops, BackupStores stores) {
+    public StateStoreCheck(Context ops, BackupStores stores, BackupCheck backups) {
         this.ops = ops;
         this.stores = stores;
+        this.backups = backups;
     }
 
-    /** Empty if no state store is named. */
+    /** Empty if no state store is named, or if only old snapshot sets remain of the cluster. */
     public Optional<StoreContents> read(Survey survey, String cluster) {
         Map<String, String> env = ops.console().env();
-        if (stores.named(env).isEmpty()) {
+        if (stores.named(env).isEmpty() || !survey.selected().contains(cluster)) {
             return Optional.empty();
         }
-        StoreContents contents =
-                stores.look(
-                        ops.session().connection(),
-                        env,
-                        cluster,
-                        QuorumJudgement.etcds(survey.index(), cluster));
-        contents.problems().forEach(ops.report()::add);
-        byCluster.put(cluster, contents);
-        return Optional.of(contents);
+        hasReadAny = true;
+        Collection<String> etcds = QuorumJudgement.etcds(survey.index(), cluster);
+        return Optional.of(stores.look(ops.session().connection(), env, cluster, etcds));
     }
 
     /**
      * Checks the latest backup of each of these etcd clusters, and etcd-manager's control files.
      */
-    public void checkBackups(BackupCheck backups, Survey survey, List<Freshness> etcds) {
-        List<BackupStore> managed = new ArrayList<>();
-        for (Freshness of : etcds) {
-            StoreContents contents = byCluster.get(of.cluster());
-            if (contents == null || !expectsBackups(contents, survey.index(), of)) {
-                continue;
-            }
-            backups.check(contents, of.etcd());
-            if (!contents.spec().unmanaged().contains(of.etcd())) {
-                contents.backupsOf(of.etcd()).ifPresent(managed::add);
-            }
+    public void checkBackups(CheckedCluster cluster, List<Freshness> checked) {
+        if (cluster.store().isEmpty()) {
+            return;
         }
-        backups.checkControlFiles(managed);
-        newestBackups = backups.results();
+        StoreContents all = cluster.store().get();
+        // The volumes of an etcd cluster can outlast its removal from the spec, but its backups
+        // stop.
+        List<String> etcds =
+                checked.stream()
+                        .map(Freshness::etcd)
+                        .filter(etcd -> all.covers(List.of(etcd)))
+                        .filter(etcd -> !cluster.index().isRemoved(cluster.name(), etcd))
+                        .toList();
+        StoreContents contents = all.only(etcds);
+        contents.problems().forEach(ops.report()::add);
+        etcds.forEach(etcd -> backups.check(contents, etcd, cluster.isRunning(etcd)));
+        ControlFiles.check(ops.session().connection(), contents, ops.report().startedAt())
+                .forEach(ops.report()::add);
     }
 
-    /**
-     * The volumes of an etcd cluster can outlast its removal from the spec, but its backups stop.
-     */
-    private static boolean expectsBackups(StoreContents contents, Clusters index, Freshness of) {
-        return contents.covers(List.of(of.etcd()))
-                && !contents.addTo(index).isRemoved(of.cluster(), of.etcd());
-    }
-
-    /** Looks for a reset in the snapshot sets and backups of each cluster's main. */
-    public void checkResets(ResetWatch resets, List<Freshness> etcds) {
-        for (Freshness of : etcds) {
+    /** Looks for a reset in the snapshot sets and backups of the cluster's main. */
+    public void checkReset(ResetWatch resets, CheckedCluster cluster, List<Freshness> checked) {
+        for (Freshness of : checked) {
             if (of.etcd().equals(ClusterIdentity.ETCD)) {
-                Optional<StoreContents> store = Optional.ofNullable(byCluster.get(of.cluster()));
-                resets.check(of, store.flatMap(contents -> contents.backupsOf(of.etcd())));
+                resets.check(of, cluster.store().flatMap(store -> store.backupsOf(of.etcd())));
             }
         }
     }
 
     boolean hasReadAny() {
-        return !byCluster.isEmpty();
+        return hasReadAny;
     }
 
-    List<NewestBackup> newestBackups() {
-        return newestBackups;
+    public List<NewestBackup> newestBackups() {
+        return backups.results();
     }
 }

@@ -2,6 +2,7 @@
 //SOURCES FreshnessCheck.java
 //SOURCES FreshnessReport.java
 //SOURCES FreshnessView.java
+//SOURCES KeyCheck.java
 //SOURCES MissingVolumes.java
 //SOURCES StateStoreCheck.java
 //SOURCES Survey.java

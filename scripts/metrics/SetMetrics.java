@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import image.ClusterIdentity;
 import inventory.Freshness;
@@ -31,15 +31,17 @@ public final class SetMetrics {
 
     /**
      * @param cluster empty if all were checked. With it, node_exporter accepts one file per cluster
-     * @param dangers how many problems endanger a recovery
+     * @param dangers how many problems fail the check or endanger a recovery
+     * @param reset   the clusters that may have been emptied
+     * @param failed  the snapshot sets that have failed the restore test
      */
-    public record Run(Optional<String> cluster, Instant at, int dangers) {}
+    public record Run(Optional<String> cluster, Instant at, long dangers, Set<String> reset, Set<SnapshotSet> failed) {}
 
-    /** @param resets by cluster; empty unless the data was read */
-    public static String of(String region, List<Freshness> all, List<NewestBackup> backups, Map<String, Boolean> resets, Run run) {
+    public static String of(String region, List<Freshness> all, List<NewestBackup> backups, Run run) {
         SetMetrics metrics = new SetMetrics(region, all);
         metrics.gauge("newest_restorable_set_start_timestamp_seconds", "Earliest snapshot start time in the latest restorable snapshot set",
-                f -> f.counts().flatMap(SnapshotSet::oldestStartAt).orElse(Instant.EPOCH).getEpochSecond());
+                f -> f.counts().filter(set -> !run.failed().contains(set)).flatMap(SnapshotSet::oldestStartAt).orElse(Instant.EPOCH)
+                        .getEpochSecond());
         metrics.gauge("newest_restorable_set_skew_seconds",
                 "Time between the first and last snapshot in the latest restorable snapshot set",
                 f -> f.counts().map(s -> s.skew().toMillis() / 1000.0).orElse(0.0));
@@ -54,10 +56,10 @@ public final class SetMetrics {
                     metrics.sample("sets", metrics.labels(of) + ",verdict=\"" + verdict + "\"", count));
         }
         metrics.ofBackups(backups.stream().filter(NewestBackup::isChecked).toList());
-        metrics.gauge("cluster_reset", "1 if the latest backup or snapshot set is of another Kubernetes cluster than its predecessor",
-                resets.keySet(), cluster -> metrics.labels(cluster, ClusterIdentity.ETCD), cluster -> resets.get(cluster) ? 1 : 0);
+        metrics.gauge("cluster_reset", "1 if the cluster may have been emptied", all.stream().map(Freshness::cluster).distinct().toList(),
+                cluster -> metrics.labels(cluster, ClusterIdentity.ETCD), cluster -> run.reset().contains(cluster) ? 1 : 0);
         String ofRun = "region=\"" + escaped(region) + "\"" + run.cluster().map(name -> ",cluster=\"" + escaped(name) + "\"").orElse("");
-        metrics.head("recovery_dangers", "Number of problems that endanger a recovery");
+        metrics.head("recovery_dangers", "Number of problems that fail the check or endanger a recovery");
         metrics.sample("recovery_dangers", ofRun, run.dangers());
         metrics.head("verify_timestamp_seconds", "Time when the snapshot sets were last checked");
         metrics.sample("verify_timestamp_seconds", ofRun, run.at().getEpochSecond());

@@ -28,7 +28,7 @@ import steps.RecoverySteps;
 
 import store.BackupFindings;
 import store.BackupStore;
-import store.Lifecycles;
+import store.ControlFiles;
 import store.StoreContents;
 
 import java.time.Instant;
@@ -61,24 +61,25 @@ public final class ClusterCheck {
     /** Returns the status of each selected etcd cluster. */
     public List<EtcdCluster> checkVolumes() {
         store.problems().forEach(report::add);
-        return ops.loader().judge(state.index(), cluster);
+        List<EtcdCluster> etcds = ops.loader().judge(state.index(), cluster);
+        // A start of these volumes would lose the writes that the warning names.
+        report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger());
+        return etcds;
     }
 
     /** Checks etcd-manager's backup stores, and reads the lifecycle rules of their buckets. */
     public void checkBackupStores(List<EtcdCluster> etcds) {
+        ControlFiles.check(ops.session().connection(), store, ops.now()).forEach(report::add);
         Map<String, EtcdCluster> byName =
                 etcds.stream().collect(Collectors.toMap(EtcdCluster::etcd, etcd -> etcd));
         for (BackupStore backups : store.backups()) {
             report.recovery().backups(cluster, backups.etcd(), backups.newestAt());
-            BackupFindings.dangers(backups, Problem.Severity.WARNING).forEach(report::add);
             report.add(BackupFindings.backups(backups, ops.now()));
             EtcdCluster etcd = byName.get(backups.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
                 reportLatestCopy(etcd, backups);
             }
         }
-        Lifecycles.dangers(ops.session().connection(), store.backups(), ops.now())
-                .forEach(report::add);
     }
 
     /** Says whether a survivor, a snapshot set or an S3 backup has the latest data. */

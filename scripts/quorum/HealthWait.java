@@ -2,19 +2,17 @@ package scripts.quorum;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.QuorumJudgement;
-import cluster.Verdict;
+import cluster.Problem;
 
 import command.ClusterState;
-import command.ClusterStateLoader;
 import command.Context;
-import command.Context.Scope;
 
 import image.Inspection;
 
 import process.Stop;
 
-import report.Report;
+import report.CheckResult;
+import report.Outcome;
 
 import java.time.Duration;
 import java.util.List;
@@ -40,23 +38,24 @@ public record HealthWait(Context ops, String stateStore, Inspection inspection) 
         }
     }
 
+    /** Waiting does not help against a fact that cannot be read, so that ends it too. */
     private boolean isHealthy() {
         Facts seen = ops.session().search().facts();
         List<String> clusters = ops.scope().clusters(seen);
-        Report discarded = ops.scratchReport();
-        ClusterStateLoader loader = ops.loader().reportingTo(discarded);
-        Inspection reader = inspection.reportingTo(discarded);
-        List<ClusterState> states =
-                loader.loadFleet(seen, clusters, stateStore, reader::withContents);
-        return !clusters.isEmpty() && states.stream().allMatch(this::isHealthy);
-    }
-
-    private boolean isHealthy(ClusterState state) {
-        Scope scope = ops.scope();
-        List<EtcdCluster> etcds =
-                QuorumJudgement.judge(
-                        state.index(), state.cluster(), scope.generation(), scope.etcds());
-        return !etcds.isEmpty()
-                && etcds.stream().allMatch(etcd -> etcd.verdict() == Verdict.HEALTHY);
+        Context scratch = ops.scratch();
+        Inspection reader = inspection.reportingTo(scratch.report());
+        for (ClusterState state :
+                scratch.loader().loadFleet(seen, clusters, stateStore, reader::withContents)) {
+            ClusterCheck check = new ClusterCheck(scratch, state);
+            List<EtcdCluster> etcds = check.checkVolumes();
+            if (QuorumSummary.worst(etcds) != Outcome.HEALTHY) {
+                return false;
+            }
+            check.checkBackupStores(etcds);
+        }
+        return !clusters.isEmpty()
+                && scratch.report().problems().stream()
+                        .filter(Problem::isError)
+                        .allMatch(CheckResult::isUnread);
     }
 }

@@ -3,6 +3,7 @@ package scripts.quorum;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plural;
+import cluster.ProblemCode;
 import cluster.Verdict;
 
 import command.ClusterState;
@@ -18,6 +19,15 @@ import java.util.function.ToIntFunction;
 
 /** The totals and the outcome of all clusters that were checked. */
 public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds) {
+    /** These can lose data although every member has a usable volume. */
+    private static final ProblemCode[] ENDANGER_DATA = {
+        ProblemCode.MARKER_MISSING,
+        ProblemCode.MARKER_EMPTY,
+        ProblemCode.MARKER_EXPIRES,
+        ProblemCode.COMMAND_WAITING,
+        ProblemCode.NEWEST_SET
+    };
+
     public void addTo(Report report) {
         report.count("clusters", clusters.size());
         report.count("etcd_clusters", etcds.size());
@@ -31,7 +41,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
         addNodes(report);
     }
 
-    /** The outcome is only about volumes, so a healthy headline must say if etcd cannot be up. */
+    /** Nodes do not change the outcome, so a healthy headline must say if etcd cannot be up. */
     private void addNodes(Report report) {
         int expected = expectedNodes();
         int running =
@@ -69,8 +79,15 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
         return etcds.stream().mapToInt(count).sum();
     }
 
-    /** The worst status decides. */
-    public Outcome outcome() {
+    /** The outcome of the check. It is no better than the worst status of the volumes. */
+    public Outcome conclude(Report report) {
+        return report.check()
+                .conclude(
+                        worst(etcds),
+                        error -> error.is(ENDANGER_DATA) ? Outcome.AT_RISK : Outcome.DEGRADED);
+    }
+
+    static Outcome worst(List<EtcdCluster> etcds) {
         return etcds.stream()
                 .map(EtcdCluster::verdict)
                 .max(Comparator.naturalOrder())

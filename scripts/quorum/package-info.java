@@ -1,3 +1,4 @@
+//SOURCES CheckedClusters.java
 //SOURCES ClusterCheck.java
 //SOURCES HealthWait.java
 //SOURCES QuorumSummary.java

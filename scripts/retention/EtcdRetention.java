@@ -7,6 +7,7 @@ import inventory.Copies;
 import inventory.Freshness;
 import inventory.Replacement;
 
+import sets.ConfirmedData;
 import sets.SetProof;
 import sets.SnapshotSet;
 
@@ -29,8 +30,6 @@ final class EtcdRetention {
     static final Duration GRACE = Duration.ofDays(1);
 
     /** The time in which somebody must notice that new volumes lack the old data. */
-    private static final Duration AFTER_REPLACEMENT = Duration.ofDays(30);
-
     private static final SetReason DATES_REPLACEMENT =
             new SetReason("new volumes", "only its time shows when the volumes were replaced");
 
@@ -148,11 +147,11 @@ final class EtcdRetention {
     void keepReplacedVolumes(List<Volume> current, Facts facts, Instant now) {
         for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
             for (Replacement replacement : Replacement.find(sets, current, facts)) {
-                Instant until = replacement.at().plus(AFTER_REPLACEMENT);
+                Instant until = replacement.at().plus(ConfirmedData.AFTER_RESET);
                 if (now.isBefore(until)) {
                     String detail =
                             "kept for %d days as the last snapshot set of replaced volumes"
-                                    .formatted(AFTER_REPLACEMENT.toDays());
+                                    .formatted(ConfirmedData.AFTER_RESET.toDays());
                     keep(replacement.last().set(), new SetReason("old volumes", detail));
                     replacement.datedBy().ifPresent(next -> keep(next.set(), DATES_REPLACEMENT));
                 }

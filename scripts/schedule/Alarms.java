@@ -38,8 +38,8 @@ record Alarms(Target target) {
         for (DangerKind kind : DangerKind.all()) {
             if (kind.check() != DangerKind.Check.STORE || !target.stateStore().isEmpty()) {
                 Map<String, Object> alarm = alarm(kind.meaning(), jobOf(kind.check(), jobs));
-                // Two hours, so that a late check does not end the alarm.
-                alarm.putAll(map("Period", 7_200, "EvaluationPeriods", 1));
+                // If a check is late, CloudWatch evaluates the data point of the one before it.
+                alarm.putAll(map("Period", 3_600, "EvaluationPeriods", 1));
                 alarm.put("TreatMissingData", "notBreaching");
                 alarms.put(kind.name() + "Alarm", onMetric(kind.name(), alarm));
             }

@@ -15,6 +15,8 @@ import cluster.Verdict;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import report.CheckResult;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +46,20 @@ record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> 
 
         String command() {
             return command;
+        }
+
+        /** Whether it has read all that it needs, so that no danger in the report means none. */
+        boolean isCompleteIn(JsonNode report) {
+            String results =
+                    switch (this) {
+                        case SETS -> "freshness";
+                        case STORE -> "s3_backups";
+                        case VOLUMES -> "etcd_clusters";
+                    };
+            boolean hasEndedEarly = report.path("summary").isEmpty();
+            return !hasEndedEarly
+                    && !report.path(results).isEmpty()
+                    && dangers(report).noneMatch(CheckResult::isUnread);
         }
     }
 
@@ -94,12 +110,12 @@ record DangerKind(String name, Check check, String meaning, Predicate<JsonNode> 
         return kinds;
     }
 
-    /** The problems of a report that endanger a recovery. */
+    /** The problems of a report that fail the check or endanger a recovery. */
     static Stream<Problem> dangers(JsonNode report) {
         return report.path("problems")
                 .valueStream()
                 .map(DangerKind::problem)
-                .filter(Problem::isDanger);
+                .filter(CheckResult::isAlarming);
     }
 
     private static Problem problem(JsonNode json) {

@@ -37,7 +37,10 @@ final class LogMetrics {
         return lines;
     }
 
-    /** A kind is logged only while it lasts, because a metric costs nothing in other hours. */
+    /**
+     * Only a 0 ends an alarm at once. Without data points, CloudWatch goes on evaluating the last
+     * one (CloudWatch User Guide, "How alarm state is evaluated when data is missing").
+     */
     private static List<Map<String, Object>> dangers(JsonNode report, Instant now) {
         Map<String, Object> cluster = map("Cluster", report.path("cluster").asText());
         List<Map<String, Object>> lines = new ArrayList<>();
@@ -46,8 +49,13 @@ final class LogMetrics {
         }
         String command = report.path("command").asText();
         for (DangerKind kind : DangerKind.all()) {
-            if (kind.check().command().equals(command) && kind.isIn().test(report)) {
+            if (!kind.check().command().equals(command)) {
+                continue;
+            }
+            if (kind.isIn().test(report)) {
                 lines.add(line(kind.name(), "Count", 1, cluster, now));
+            } else if (kind.check().isCompleteIn(report)) {
+                lines.add(line(kind.name(), "Count", 0, cluster, now));
             }
         }
         return lines;

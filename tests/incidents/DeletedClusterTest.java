@@ -105,7 +105,10 @@ class DeletedClusterTest {
         World without = Worlds.named("cilium-and-leases");
         World sets = three;
         for (World.Snapshot s : Worlds.set("n1", without, Instant.now().minusSeconds(600))) {
-            sets = sets.plus(s.tags().get("etcd-ops/etcd").equals("cilium") ? old(s) : s);
+            String etcd = s.tags().get("etcd-ops/etcd");
+            if (!etcd.equals("leases")) {
+                sets = sets.plus(etcd.equals("cilium") ? old(s) : s);
+            }
         }
         try (Cloud cloud = start(sets);
                 Cloud gone = start(deleted())) {

@@ -62,6 +62,29 @@ class RecycleBinTest {
         assertTrue(ofTheBin(plan).get(0).startsWith("warning " + MAIN_A), plan.out());
     }
 
+    /** A schedule of five minutes prunes 12,000 snapshots in a week. */
+    @Test
+    void a_bin_of_many_pages_is_read_to_its_end() {
+        cloud.close();
+        World world = Worlds.named("quorum-lost");
+        World withoutSet = world;
+        for (World.Snapshot snapshot : world.snapshots()) {
+            withoutSet = withoutSet.withoutSnapshot(snapshot.id());
+        }
+        cloud = Cloud.start(withoutSet, Settings.defaults().recycleBin(Duration.ofDays(7)).pageCap(5));
+        World.Snapshot model = world.snapshots().get(0);
+        for (int n = 0; n < 150; n++) {
+            World.Snapshot other = model.id("snap-%017d".formatted(n)).volumeId("vol-0123456789abcdef0").description("another");
+            cloud.recycle(Worlds.REGION, other, Instant.now());
+        }
+        String ours = SnapshotTags.description(Worlds.CLUSTER, "night-1");
+        world.snapshots().forEach(snapshot -> cloud.recycle(Worlds.REGION, snapshot.description(ours), Instant.now()));
+
+        Harness.Ran ran = Harness.in(cloud).verify().mustEnd("lost", 20);
+
+        assertTrue(ran.out().contains("restore-snapshot-from-recycle-bin"), ran.out());
+    }
+
     @Test
     void the_check_of_a_deleted_cluster_looks_in_the_bin_and_names_its_runbook() throws Exception {
         List<String> volumes = LOST.volumes().stream().map(World.Volume::id).sorted().toList();

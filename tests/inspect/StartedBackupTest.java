@@ -69,6 +69,6 @@ class StartedBackupTest {
 
         Harness.Ran withoutEtcd = verify(backup, etcd.version(), "");
         assertFalse(withoutEtcd.json().at("/s3_backups/0/restore_tested").asBoolean());
-        assertEquals(List.of("BACKUP_UNREAD"), withoutEtcd.warnings());
+        assertTrue(withoutEtcd.errors().contains("BACKUP_UNREAD"), withoutEtcd.shown());
     }
 }

@@ -307,11 +307,12 @@ public record EtcdData(
         revisions.putAll(laterRecords);
         Map<ByteString, ByteString> peers = new LinkedHashMap<>();
         String prefix = etcd.equals("events") ? "etcd-events-" : "etcd-";
+        String member = "{\"name\":\"%1$s\",\"peerURLs\":[\"https://%1$s.invalid:2380\"]}";
         members.forEach(
                 name ->
                         peers.put(
                                 text(Long.toHexString(of(name).id())),
-                                text("{\"name\":\"" + prefix + name + "\"}")));
+                                text(member.formatted(prefix + name))));
         Map<ByteString, ByteString> meta =
                 Map.of(text("consistent_index"), number(keys.size()), text("term"), number(TERM));
         ByteString inline = ByteString.copyFrom(new byte[16]);

@@ -244,7 +244,18 @@ class FleetTest {
 
             ran.mustEnd("unknown", 22);
             assertEquals(18, cloud.snapshots().size());
-            assertTrue(ran.refusals().stream().allMatch(each -> each.contains(FIRST)), ran.shown());
+            assertEquals(List.of("STORE_UNREAD"), ran.errors());
+            String line =
+                    harness.verifySnapshots(
+                                    "--state-store",
+                                    StateStore.URL,
+                                    "--max-backup-age",
+                                    "3650d",
+                                    "-o",
+                                    "line")
+                            .out();
+            assertTrue(line.startsWith("UNKNOWN 1 of 3 clusters: "), line);
+            assertTrue(line.contains("; error: " + FIRST + " STORE_UNREAD"), line);
         }
     }
 

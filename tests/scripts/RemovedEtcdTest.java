@@ -41,7 +41,8 @@ class RemovedEtcdTest {
     void every_check_passes_as_soon_as_the_spec_lacks_it() {
         try (Cloud cloud =
                 start(TWO_ETCDS.plus(sets(TWO_ETCDS, 0, 1)).plus(sets(WITH_CILIUM, 5)))) {
-            run(cloud, "verify-snapshots --max-age 3h" + STORE).mustEnd("fresh", 0);
+            run(cloud, "verify-snapshots --max-age 3h --max-backup-age 365d" + STORE)
+                    .mustEnd("fresh", 0);
             run(cloud, "verify-quorum-volumes" + STORE).mustEnd("healthy", 0);
             assertEquals("", prune(cloud, "--keep-daily 1" + STORE));
             run(cloud, "snapshot-all" + STORE).mustEnd("done", 0);

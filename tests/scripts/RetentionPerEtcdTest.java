@@ -151,8 +151,8 @@ class RetentionPerEtcdTest {
                         .map(s -> SetHistory.of("events/c").test(s) ? s.state("error", "1%") : s)
                         .toArray(World.Snapshot[]::new);
         try (Cloud cloud = start(TWO_ETCDS.plus(sets(TWO_ETCDS, 0)).plus(sets))) {
-            Harness.Ran ran = run(cloud, "verify-snapshots").mustEnd("fresh", 0);
-            assertTrue(ran.warnings().contains("SNAPSHOT_FAILED"), ran.shown());
+            Harness.Ran ran = run(cloud, "verify-snapshots").mustEnd("degraded", 21);
+            assertTrue(ran.errors().contains("SNAPSHOT_FAILED"), ran.shown());
             for (World.Snapshot snapshot : cloud.snapshots()) {
                 boolean isFailed = snapshot.state().equals("error");
                 assertEquals(isFailed, ran.next().get(0).contains(snapshot.id()), ran.shown());
@@ -164,6 +164,7 @@ class RetentionPerEtcdTest {
             cloud.fault(Fault.next("DeleteSnapshot", Fault.Kind.DENIED));
             run(cloud, "prune-snapshots --keep-daily 7 --yes").mustEnd("partial", 21);
             run(cloud, "prune-snapshots --keep-daily 7 --yes").mustEnd("done", 0);
+            run(cloud, "verify-snapshots").mustEnd("fresh", 0);
             assertEquals(5 * 6 - 3, cloud.snapshots().size());
             assertEquals(5, SetHistory.names(cloud.snapshots()).size());
         }

@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
@@ -123,9 +124,36 @@ class ScheduledAlarmsTest {
         assertEquals(List.of("STALE_BACKUP", "STALE_BACKUP"), follow(emails.get(0)).errors());
 
         emptyMarkerOf("events");
-        assertEquals(Set.of("OtherMarkerAlarm"), alarms(runHourlyJobs()));
+        assertEquals(Set.of("OtherMarkerAlarm", "VolumesAlarm"), alarms(runHourlyJobs()));
         emptyMarkerOf("main");
         assertEquals(Set.of("MainMarkerAlarm"), alarms(runHourlyJobs()));
+    }
+
+    /** Without a 0, CloudWatch would keep the alarm on, and send no second email. */
+    @Test
+    void a_danger_that_comes_back_after_one_good_check_sends_another_email() {
+        backUp("main", "events");
+        runHourlyJobs();
+        for (int time = 0; time < 2; time++) {
+            cloud.replaceResources(without("main/c"));
+            assertTrue(alarms(runHourlyJobs()).contains("MainDegradedAlarm"));
+
+            cloud.replaceResources(HEALTHY);
+            runHourlyJobs();
+            assertFalse(stack.inbox().firing().contains("MainDegradedAlarm"));
+        }
+    }
+
+    @Test
+    void a_check_that_could_not_read_everything_ends_no_alarm() {
+        backUp("main", "events");
+        emptyMarkerOf("main");
+        runHourlyJobs();
+
+        cloud.fault(new Fault("ListObjectsV2", 1, 1_000, 0, 0, Fault.Kind.DENIED, Duration.ZERO));
+
+        assertTrue(alarms(runHourlyJobs()).contains("StoreUnreadAlarm"));
+        assertTrue(stack.inbox().firing().contains("MainMarkerAlarm"));
     }
 
     private void emptyMarkerOf(String etcd) {

@@ -149,14 +149,12 @@ class VerifyQuorumVolumesTest {
     }
 
     @Test
-    void who_may_not_ask_for_volume_status_and_keys_gets_a_note_and_the_same_verdict() {
+    void without_volume_status_and_key_states_the_result_is_unknown() {
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
             cloud.fault(Fault.next("DescribeVolumeStatus", Fault.Kind.DENIED));
             cloud.fault(Fault.next("DescribeKey", Fault.Kind.DENIED));
             Harness.Ran ran = Harness.in(cloud).verify();
-            assertEquals(0, ran.code(), ran.shown());
-            assertEquals(List.of("UNTOLD", "UNTOLD"), ran.texts("problems", "code"));
-            assertEquals(List.of("note", "note"), ran.texts("problems", "severity"));
+            assertEquals(List.of("UNTOLD", "UNTOLD"), ran.mustEnd("unknown", 22).errors());
         }
     }
 
@@ -361,7 +359,7 @@ class VerifyQuorumVolumesTest {
             three-masters   | --quiet                                 | 0  | ''
             three-masters   | --quiet -o line                         | 0  | HEALTHY k8s.mycompany.tld: main 3 of 3, events 3 of 3
             three-masters   | -o line                                 | 0  | HEALTHY k8s.mycompany.tld: main 3 of 3, events 3 of 3
-            one-volume-gone | --quiet -o line                         | 21 | DEGRADED k8s.mycompany.tld: main 2 of 3, events 3 of 3; next: ./jbang snapshot-all
+            one-volume-gone | --quiet -o line                         | 21 | DEGRADED k8s.mycompany.tld: main 2 of 3, events 3 of 3; error: NO_VOLUME; next: ./jbang snapshot-all
             with-noise      | -o line                                 | 0  | HEALTHY k8s.mycompany.tld, staging.mycompany.tld
             """)
     void it_can_say_less(String world, String options, int code, String out) {

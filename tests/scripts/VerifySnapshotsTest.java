@@ -133,7 +133,7 @@ public class VerifySnapshotsTest {
                 row("the newest set lacks a member of events", THREE).set("s1", "2H")
                         .set("s2", "1H", of("events", "c"), VerifySnapshotsTest::missing).ends(fresh, ok, "NEWEST_SET warning"),
                 row("EC2 gave up on a snapshot", THREE).set("s1", "1H", of("main", "a"), s -> s.state("error", "10%"))
-                        .ends(stale, "NO_SET error", ok, "SNAPSHOT_FAILED error"),
+                        .ends(stale, "NO_SET error", "SNAPSHOT_FAILED error", ok),
                 row("EC2 gave up on a snapshot, which was taken again", THREE)
                         .set("s1", "1H", of("main", "a"), s -> s.id(Worlds.id("snap", "again")).state("error", "10%"))
                         .set("s1", "50M", of("main", "a").negate(), VerifySnapshotsTest::missing).with("--max-skew", "1h")
@@ -147,17 +147,17 @@ public class VerifySnapshotsTest {
                 row("sets of a cluster that is gone", Worlds.fleet(2)).set("s1", "1H")
                         .later(world -> withoutSecond(world).withInstances(node -> node.tags().containsValue("k001.mycompany.tld")
                                 ? node.state("terminated") : node))
-                        .ends(fresh, "CLUSTER_GONE note", "CLUSTER_GONE note", ok, ok),
+                        .ends(stale, "CLUSTER_UNSEEN error", ok, ok, ok, ok),
                 row("the same, and the cluster is named", Worlds.fleet(2)).set("s1", "1H").with("--cluster", "k001.mycompany.tld")
-                        .later(VerifySnapshotsTest::withoutSecond).ends(fresh, "CLUSTER_UNSEEN error", ok, ok),
+                        .later(VerifySnapshotsTest::withoutSecond).ends(stale, "CLUSTER_UNSEEN error", ok, ok),
                 row("one of two clusters is stale", Worlds.fleet(2)).of(Worlds.fleet(1), "s1", "1H", s -> true, s -> s)
                         .ends(stale, "NO_SET error", "NO_SET error", ok, ok),
                 row("quorum is lost, and a set is there", Worlds.named("two-volumes-gone"))
                         .of(THREE, "s1", "2H", s -> true, s -> s).ends(fresh, ok, ok),
                 row("the members are too far apart", THREE).set("s1", "1H").with("--max-skew", "100ms")
-                        .ends("degraded 21", ok, ok, "SKEWED_SET error", "SKEWED_SET error"),
+                        .ends("degraded 21", ok, "SKEWED_SET error", ok, "SKEWED_SET error"),
                 row("the key cannot be used", THREE).set("s1", "1H").settings(s -> s.keyState(KEY, "PendingDeletion"))
-                        .ends(stale, "KEY_UNUSABLE error", "KEY_UNUSABLE error"),
+                        .ends(stale, "KEY_UNUSABLE error", "KEY_UNUSABLE error", "KEY_UNUSABLE error"),
                 row("only another tool's snapshots", THREE.plus(Stream.of(Worlds.set("s1", THREE, NOW))
                         .map(s -> s.tags(Map.of("aws:dlm:managed", "true"))).toArray(World.Snapshot[]::new)))
                         .ends(stale, "NO_SET error", "NO_SET error"),
@@ -240,7 +240,7 @@ public class VerifySnapshotsTest {
         assertEquals(0, parsed.code(), parsed.err());
         assertTrue(parsed.out().startsWith("gauge etcd_ops_newest_restorable_set_start_timestamp_seconds main True\n"),
                 parsed.out());
-        assertEquals(2 + 2 + 2 * 5 + 2, parsed.out().lines().count(), parsed.out());
+        assertEquals(2 + 2 + 2 * 5 + 3, parsed.out().lines().count(), parsed.out());
     }
 
     /** A part of the list would make a fresh set look incomplete, or an old set look like the newest. */

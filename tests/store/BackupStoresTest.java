@@ -71,12 +71,12 @@ class BackupStoresTest {
     }
 
     @Test
-    void a_missing_marker_and_a_waiting_command_are_warnings() {
+    void a_missing_marker_and_a_waiting_command_put_the_data_at_risk() {
         World world = THREE.withoutObjects(MAIN + "/control/etcd-cluster-created")
                 .plus(object(StateStore.backups(Worlds.CLUSTER, "events") + "/control/2026-02-04T00:00:00Z-000000/_command.json",
                         COMMAND));
-        Harness.Ran ran = verify(world, "--state-store", StateStore.URL).mustEnd("healthy", 0);
-        assertTrue(ofStores(ran).containsAll(List.of("warning MARKER_MISSING main", "warning COMMAND_WAITING events")),
+        Harness.Ran ran = verify(world, "--state-store", StateStore.URL).mustEnd("at_risk", 21);
+        assertTrue(ofStores(ran).containsAll(List.of("error MARKER_MISSING main", "error COMMAND_WAITING events")),
                 ran.out());
         assertTrue(ran.out().contains("\"ETCD=events sh runbooks/commands.sh cancel_restore 2026-02-03T09:00:00Z-000001\""), ran.out());
     }
@@ -86,7 +86,7 @@ class BackupStoresTest {
     void an_empty_marker_blocks_etcd_manager_and_costs_no_data() {
         String marker = "control/etcd-cluster-created";
         Harness.Ran ran = verify(THREE.plus(object(MAIN + "/" + marker, "")), "--state-store", StateStore.URL);
-        assertEquals(List.of("warning MARKER_EMPTY main", "warning BACKUPS main", "warning BACKUPS events"), ofStores(ran));
+        assertEquals(List.of("error MARKER_EMPTY main", "warning BACKUPS main", "warning BACKUPS events"), ofStores(ran));
         try (Cloud cloud = Cloud.start(Worlds.named("quorum-lost").plus(object(MAIN + "/" + marker, "")))) {
             Harness.Ran planned = new Harness(cloud.endpoint()).restoreVolume("--cluster", Worlds.CLUSTER, "--set", "night-1",
                     "--state-store", StateStore.URL).mustEnd("planned", 0);
@@ -123,14 +123,14 @@ class BackupStoresTest {
     }
 
     @Test
-    void a_store_that_cannot_be_read_is_a_note_and_a_missing_bucket_a_warning() {
+    void a_store_that_cannot_be_read_or_is_missing_makes_the_result_unknown() {
         try (Cloud cloud = Cloud.start(THREE)) {
             cloud.fault(Fault.next("ListObjectsV2", Fault.Kind.DENIED));
-            Harness.Ran denied = new Harness(cloud.endpoint()).verify("--state-store", StateStore.URL).mustEnd("healthy", 0);
-            assertEquals(List.of("note STORE_UNREAD " + MAIN, "warning BACKUPS events"), ofStores(denied));
+            Harness.Ran denied = new Harness(cloud.endpoint()).verify("--state-store", StateStore.URL).mustEnd("unknown", 22);
+            assertEquals(List.of("error STORE_UNREAD " + MAIN, "warning BACKUPS events"), ofStores(denied));
             assertTrue(denied.out().contains("AccessDenied"), denied.out());
             Harness.Ran none = new Harness(cloud.endpoint()).verify("--state-store", "s3://no-such-bucket");
-            assertEquals(List.of("warning STORE_UNREAD s3://no-such-bucket"), ofStores(none.mustEnd("healthy", 0)));
+            assertEquals(List.of("error STORE_UNREAD s3://no-such-bucket"), ofStores(none.mustEnd("unknown", 22)));
         }
     }
 
@@ -141,7 +141,7 @@ class BackupStoresTest {
             assertEquals(List.of(), ofStores(harness.verify()));
             assertFalse(cloud.journal().stream().anyMatch(r -> r.parameters().containsKey("Bucket")));
             assertEquals(2, ofStores(harness.with(Map.of("KOPS_STATE_STORE", "s3://my-kops-state/")).verify()).size());
-            assertEquals(List.of("note STORE_UNREAD KOPS_STATE_STORE"),
+            assertEquals(List.of("error STORE_UNREAD KOPS_STATE_STORE"),
                     ofStores(harness.with(Map.of("KOPS_STATE_STORE", "gs://my-kops-state")).verify()));
         }
         assertEquals(2, verify(THREE, "--state-store", "my-kops-state").code());

@@ -47,42 +47,44 @@ class DangersTest extends BackupFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 20", "30, 20", "32, 0"})
-    void a_marker_that_expires_within_30_days_fails_the_required_check(int days, int exit)
+    @CsvSource({"2, 20, 21", "30, 20, 21", "32, 0, 0"})
+    void a_marker_that_expires_within_30_days_fails_both_checks(int days, int exit, int ofVolumes)
             throws Exception {
         backUp("PT10M", "own", OWN);
         expireIn(days);
         String policy = verify("--iam-policy").out();
         cloud().policy(policy);
 
-        assertEquals(exit, verify(REQUIRED).code());
         Harness.Ran quiet = verify("--quiet");
-        assertEquals("0 ", quiet.code() + " " + quiet.out());
+        assertEquals(exit, quiet.code());
         assertTrue(quiet.err().startsWith("Warning: MARKER_EXPIRES: On "), quiet.err());
 
         cloud().policy(policy.replace("s3:GetLifecycleConfiguration", "s3:Nothing"));
-        assertEquals(0, verify(REQUIRED).code(), "a deployed policy may lack the read");
+        verify().mustEnd("unknown", 22);
+
+        cloud().policy("");
+        assertEquals(ofVolumes, tool().verify().code());
     }
 
     @Test
-    void a_missing_marker_fails_only_the_required_check() {
+    void a_missing_marker_fails_both_checks() {
         backUp("PT10M", "own", OWN);
         world = world.withoutObjects(MARKER);
-        assertEquals(List.of("MARKER_MISSING"), verify(REQUIRED).mustEnd("stale", 20).errors());
-        assertEquals(List.of("MARKER_MISSING"), verify().mustEnd("fresh", 0).warnings());
+        assertEquals(List.of("MARKER_MISSING"), verify().mustEnd("stale", 20).errors());
+        assertEquals(List.of("MARKER_MISSING"), tool().verify().mustEnd("at_risk", 21).errors());
     }
 
     @Test
     void an_old_backup_and_a_missing_bucket_show_in_every_short_form() {
         backUp("P329D", "own", OWN);
         assertTrue(verify("--quiet").err().startsWith("Warning: STALE_BACKUP"));
-        assertTrue(verify("-o", "line").out().contains("; warning: STALE_BACKUP"));
+        assertTrue(verify("-o", "line").out().contains("; error: STALE_BACKUP"));
         assertTrue(tool().verify("--quiet").err().startsWith("Warning: BACKUPS"));
 
         Harness.Ran ran = verify("--quiet", "-o", "line", "--state-store", "s3://no-such-bucket");
-        assertEquals(0, ran.code());
+        assertEquals(22, ran.code());
         assertTrue(
-                ran.err().contains("NoSuchBucket") && ran.out().contains("; warning: STORE_UNREAD"),
+                ran.err().contains("NoSuchBucket") && ran.out().contains("; error: STORE_UNREAD"),
                 ran.shown());
     }
 

@@ -1,7 +1,6 @@
 package store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import image.KeyCopy;
@@ -31,16 +30,15 @@ class EmptiedClusterTest extends BackupFixture {
     private static final String SERVICE = "/registry/services/specs/default/kubernetes";
 
     private Harness.Ran assertReset(String newest, String before) {
-        Harness.Ran ran = verify("--inspect").mustEnd("fresh", 0);
-        assertEquals(List.of("CLUSTER_RESET"), ran.warnings(), ran.shown());
+        Harness.Ran ran = verify("--inspect").mustEnd("stale", 20);
+        assertEquals(List.of("CLUSTER_RESET"), ran.errors(), ran.shown());
         String summary = ran.texts("problems", "summary").toString();
         assertTrue(summary.matches(".*The " + newest + ".* as the " + before + ".*"), summary);
         return ran;
     }
 
     private void assertNoReset() {
-        Harness.Ran ran = verify("--inspect").mustEnd("fresh", 0);
-        assertFalse(ran.warnings().contains("CLUSTER_RESET"), ran.shown());
+        verify("--inspect").mustEnd("fresh", 0);
     }
 
     @Test
@@ -51,7 +49,6 @@ class EmptiedClusterTest extends BackupFixture {
         takeSet("after", "PT30M", "empty", NEW, "/addon");
         List.of("PT40M", "PT25M", "PT10M").forEach(age -> backUp(age, "empty", NEW));
         Harness.Ran ran = assertReset("S3 backup " + ago("PT10M"), "S3 backup " + ago("PT1H"));
-        verify(RestoreFixture.with(REQUIRED, "--inspect")).mustEnd("stale", 20);
 
         assertTrue(ran.next().get(1).startsWith("./jbang recover --cluster " + C), ran.shown());
         String[] protecting =
@@ -80,8 +77,8 @@ class EmptiedClusterTest extends BackupFixture {
     void snapshot_sets_show_it_without_a_state_store() {
         takeSet("before", "PT2H", "own", OWN, "/a", "/b");
         takeSet("after", "PT30M", "empty", NEW, "/addon");
-        Harness.Ran ran = Harness.in(cloud()).verifySnapshots("--inspect").mustEnd("fresh", 0);
-        assertEquals(List.of("CLUSTER_RESET"), ran.warnings(), ran.shown());
+        Harness.Ran ran = Harness.in(cloud()).verifySnapshots("--inspect").mustEnd("stale", 20);
+        assertEquals(List.of("CLUSTER_RESET"), ran.errors(), ran.shown());
     }
 
     @Test
@@ -145,13 +142,45 @@ class EmptiedClusterTest extends BackupFixture {
         assertNoReset();
     }
 
-    @Test
-    void a_new_cluster_that_was_kept_for_a_week_is_accepted() {
-        String kept = EtcdData.kubeSystem("new", ago("P8D"));
-        backUp("P9D", "own", OWN);
+    @ParameterizedTest
+    @CsvSource({"P8D, 20", "P31D, 0"})
+    void a_new_cluster_is_accepted_after_thirty_days(String age, int exit) {
+        String kept = EtcdData.kubeSystem("new", ago(age));
+        backUp("P32D", "own", OWN);
         takeSet("s1", "PT30M", "empty", kept, "/addon");
         backUp("PT10M", "empty", kept);
-        assertNoReset();
+        assertEquals(exit, verify("--inspect").code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT30M, 0", "PT2H, 20"})
+    void a_confirmation_covers_only_an_earlier_reset(String confirmed, int exit) {
+        boolean isEarlier = confirmed.equals("PT2H");
+        takeSet(
+                "data-confirmed-1",
+                confirmed,
+                isEarlier ? "own" : "empty",
+                isEarlier ? OWN : NEW,
+                "/a");
+        backUp("PT1H", "own", OWN);
+        backUp("PT10M", "empty", NEW);
+        assertEquals(exit, verify("--inspect").code());
+    }
+
+    @Test
+    void an_earlier_backup_that_cannot_be_read_makes_the_result_unknown() {
+        String before = backUp("PT1H", "own", OWN).key();
+        takeSet("after", "PT30M", "empty", NEW, "/addon");
+        backUp("PT10M", "empty", NEW);
+        cloud().policy(
+                        """
+                {"Version": "2012-10-17", "Statement": [
+                  {"Effect": "Allow", "Action": "*", "Resource": "*"},
+                  {"Effect": "Deny", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::*/%s"}]}
+                """
+                                .formatted(before));
+
+        assertEquals(List.of("BACKUP_UNREAD"), verify("--inspect").mustEnd("unknown", 22).errors());
     }
 
     @ParameterizedTest
@@ -160,6 +189,6 @@ class EmptiedClusterTest extends BackupFixture {
             String token, boolean isReset) {
         backUp("PT25M", "own", EtcdData.kubeSystem("one", Instant.EPOCH));
         backUp("PT10M", token, EtcdData.kubeSystem("another", Instant.EPOCH));
-        assertEquals(isReset, verify("--inspect").warnings().contains("CLUSTER_RESET"));
+        assertEquals(isReset, verify("--inspect").errors().contains("CLUSTER_RESET"));
     }
 }

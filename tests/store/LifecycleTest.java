@@ -51,8 +51,7 @@ class LifecycleTest {
                                 + rule
                                 + "</Rule></LifecycleConfiguration>");
         return new Harness(cloud.endpoint())
-                .verify("--etcd", "main", "--state-store", StateStore.URL)
-                .mustEnd("healthy", 0);
+                .verify("--etcd", "main", "--state-store", StateStore.URL);
     }
 
     private static List<JsonNode> warnings(Harness.Ran ran) {
@@ -158,8 +157,8 @@ class LifecycleTest {
             Harness.Ran ran =
                     new Harness(cloud.endpoint())
                             .verify("--etcd", "main", "--state-store", StateStore.URL)
-                            .mustEnd("healthy", 0);
-            assertTrue(ran.texts("problems", "code").contains("RULES_UNREAD"), ran.out());
+                            .mustEnd("unknown", 22);
+            assertTrue(ran.errors().contains("RULES_UNREAD"), ran.out());
         }
     }
 }

@@ -35,12 +35,10 @@ class NewestBackupTest extends BackupFixture {
         return ran.json().at(MAIN + "/status").asText();
     }
 
-    private void assertFailsOnlyIfRequired(String code, String status, String... options) {
-        Harness.Ran warned = verify(options).mustEnd("fresh", 0);
-        assertEquals(List.of(code), warned.warnings(), warned.shown());
-        assertEquals(status, status(warned));
-        Harness.Ran failed = verify(RestoreFixture.with(options, REQUIRED)).mustEnd("stale", 20);
-        assertEquals(List.of(code), failed.errors());
+    private void assertFails(String code, String status, String... options) {
+        Harness.Ran failed = verify(options).mustEnd("stale", 20);
+        assertEquals(List.of(code), failed.errors(), failed.shown());
+        assertEquals(status, status(failed));
         assertTrue(
                 failed.json().at("/next/0").asText().endsWith("S3 backups have stopped"),
                 failed.shown());
@@ -85,7 +83,16 @@ class NewestBackupTest extends BackupFixture {
     @Test
     void backups_that_have_stopped_are_reported() {
         backUp("P21D", "own", OWN);
-        assertFailsOnlyIfRequired("STALE_BACKUP", "complete");
+        assertFails("STALE_BACKUP", "complete");
+    }
+
+    @Test
+    void a_stopped_cluster_needs_no_recent_backup_unless_a_limit_is_set() {
+        backUp("P2D", "own", OWN);
+        world = world.withInstances(node -> node.state("stopped"));
+
+        assertEquals(List.of(), verify().mustEnd("fresh", 0).errors());
+        assertEquals(List.of("STALE_BACKUP"), verify(REQUIRED).mustEnd("stale", 20).errors());
     }
 
     @Test
@@ -95,19 +102,19 @@ class NewestBackupTest extends BackupFixture {
             String key = file.key().replace("/main/", "/main/" + BackupStore.KEPT);
             world = world.plus(new World.StoredObject(file.bucket(), key, file.text(), NOW));
         }
-        assertFailsOnlyIfRequired("STALE_BACKUP", "complete");
+        assertFails("STALE_BACKUP", "complete");
     }
 
     @Test
     void a_store_without_backups_is_reported() {
-        assertFailsOnlyIfRequired("NO_BACKUP", "missing");
+        assertFails("NO_BACKUP", "missing");
     }
 
     @Test
     void a_backup_without_its_data_is_incomplete() {
         String data = backUp("PT10M", "own", OWN).url();
         world = world.withoutObjects(data);
-        assertFailsOnlyIfRequired("BACKUP_DAMAGED", "incomplete");
+        assertFails("BACKUP_DAMAGED", "incomplete");
         assertTrue(tool().list("-o", "table").out().contains("S3, incomplete"));
     }
 
@@ -116,7 +123,7 @@ class NewestBackupTest extends BackupFixture {
         World.StoredObject file = backUp("PT10M", "own", OWN);
         replace(file, file.text().substring(0, 200));
         assertEquals("complete", status(verify()));
-        assertFailsOnlyIfRequired("BACKUP_DAMAGED", "damaged", "--inspect");
+        assertFails("BACKUP_DAMAGED", "damaged", "--inspect");
     }
 
     @Test
@@ -132,7 +139,7 @@ class NewestBackupTest extends BackupFixture {
         replace(
                 file,
                 Base64.getEncoder().encodeToString(Files.readAllBytes(folder.resolve("damaged"))));
-        assertFailsOnlyIfRequired("BACKUP_DAMAGED", "damaged", "--inspect");
+        assertFails("BACKUP_DAMAGED", "damaged", "--inspect");
     }
 
     @Test
@@ -154,7 +161,7 @@ class NewestBackupTest extends BackupFixture {
                 HttpClient.newHttpClient()
                         .send(archive, HttpResponse.BodyHandlers.discarding())
                         .statusCode());
-        assertFailsOnlyIfRequired("BACKUP_IN_ARCHIVE", "archived", "--inspect");
+        assertFails("BACKUP_IN_ARCHIVE", "archived", "--inspect");
         Harness.Ran listed = tool().list("--etcd", "main");
         assertEquals("archived", listed.json().at("/recovery_points/0/status/main").asText());
         assertEquals(
@@ -202,11 +209,12 @@ class NewestBackupTest extends BackupFixture {
     }
 
     @Test
-    void a_store_that_cannot_be_listed_fails_only_if_backups_are_required() {
+    void a_store_that_cannot_be_listed_makes_the_result_unknown() {
         backUp("PT10M", "own", OWN);
         cloud().policy(Harness.in(cloud()).verifySnapshots("--iam-policy").out());
-        assertEquals("unknown", status(verify().mustEnd("fresh", 0)));
-        assertTrue(verify(REQUIRED).mustEnd("unknown", 22).errors().contains("STORE_UNREAD"));
+        Harness.Ran ran = verify().mustEnd("unknown", 22);
+        assertEquals("unknown", status(ran));
+        assertEquals(List.of("STORE_UNREAD"), ran.errors());
     }
 
     @Test
@@ -237,12 +245,12 @@ class NewestBackupTest extends BackupFixture {
     }
 
     @Test
-    void a_deployed_policy_that_cannot_read_backups_keeps_working() throws Exception {
+    void a_backup_that_may_not_be_read_makes_the_result_unknown() throws Exception {
         backUp("PT10M", "own", OWN);
         String policy = verify("--inspect", "--iam-policy").out();
         cloud().policy(policy.replace("*Z-*", "nothing"));
-        Harness.Ran ran = verify(RestoreFixture.with(REQUIRED, "--inspect")).mustEnd("fresh", 0);
-        assertEquals(List.of("BACKUP_UNREAD", "BACKUP_UNREAD"), ran.warnings());
+        Harness.Ran ran = verify("--inspect").mustEnd("unknown", 22);
+        assertEquals(List.of("BACKUP_UNREAD", "BACKUP_UNREAD"), ran.errors());
         assertTrue(ran.json().at(MAIN + "/keys").isNull());
     }
 }

@@ -57,16 +57,17 @@ class WrongStateStoreTest {
     }
 
     @Test
-    void the_other_commands_warn_and_continue() {
+    void the_checks_fail_and_the_other_commands_warn_and_continue() {
         try (RestoreFixture account =
                 RestoreFixture.start(Worlds.named("three-masters").plus(OTHER_BUCKETS))) {
             Harness harness = account.harness().with(Map.of("KOPS_STATE_STORE", "s3://staging"));
+            Harness.Ran snapshots = harness.snapshotAll();
+            for (Harness.Ran ran : List.of(harness.verify(), harness.verifySnapshots())) {
+                assertEquals(List.of("STORE_UNREAD"), ran.mustEnd("unknown", 22).errors());
+                mustSayAbsent(ran, "s3://staging");
+            }
             for (Harness.Ran ran :
-                    List.of(
-                            harness.verify(),
-                            harness.snapshotAll(),
-                            harness.verifySnapshots(),
-                            harness.prune("--cluster", C, "--keep-last", "1"))) {
+                    List.of(snapshots, harness.prune("--cluster", C, "--keep-last", "1"))) {
                 assertEquals(0, ran.code(), ran.shown());
                 assertTrue(ran.warnings().contains("STORE_UNREAD"), ran.shown());
                 mustSayAbsent(ran, "s3://staging");

@@ -116,7 +116,7 @@ public final class DecisionsAsText {
             text.problems(List.of(f.problem()));
             text.problems(SetFindings.of(f.all(), true, Optional.of(Duration.ofMinutes(1))));
         }
-        List<String> metrics = SetMetrics.of("r\"1", all, List.of(), Map.of(), new SetMetrics.Run(Optional.empty(), now, 0)).lines().toList();
+        List<String> metrics = SetMetrics.of("r\"1", all, List.of(), new SetMetrics.Run(Optional.empty(), now, 0, Set.of(), Set.of())).lines().toList();
         text.add("  " + metrics.size() + " lines of metrics");
         if (all.stream().anyMatch(f -> f.proof().isRead())) {
             metrics.forEach(text::add);

@@ -42,6 +42,7 @@ public final class Deployment {
     private final JsonNode resources;
     private final String region;
     private final Inbox inbox;
+    private Optional<PlainJobs> plainJobs = Optional.empty();
 
     public Deployment(String template, String region) {
         this(template, region, Worlds.CLUSTER);
@@ -61,6 +62,16 @@ public final class Deployment {
             throw new UncheckedIOException(malformed);
         }
         inbox = new Inbox(resources, cluster);
+    }
+
+    /** Keeps only the stack's times and IAM policies, and runs these jobs instead of its own. */
+    Deployment running(Optional<PlainJobs> jobs) {
+        plainJobs = jobs;
+        return this;
+    }
+
+    boolean sendsEmails() {
+        return plainJobs.isEmpty();
     }
 
     public Inbox inbox() {
@@ -111,10 +122,18 @@ public final class Deployment {
                 cloud.policy(policy.get("PolicyDocument").toString());
             }
         }
-        String event = job.event().replace("<aws.scheduler.scheduled-time>", scheduled.toString());
-        Harness.Invoked invoked = Harness.withFewRetries(cloud).with(variables).invoke(event);
+        Run run =
+                plainJobs
+                        .map(jobs -> jobs.run(job, cloud))
+                        .orElseGet(() -> invoke(job, variables, cloud, scheduled));
         cloud.policy("");
         cloud.clearJournal();
+        return run;
+    }
+
+    private Run invoke(Job job, Map<String, String> variables, Cloud cloud, Instant scheduled) {
+        String event = job.event().replace("<aws.scheduler.scheduled-time>", scheduled.toString());
+        Harness.Invoked invoked = Harness.withFewRetries(cloud).with(variables).invoke(event);
         Matcher dangers = DANGERS.matcher(invoked.log());
         int count = dangers.find() ? Integer.parseInt(dangers.group(1)) : 0;
         Run run = new Run(invoked.error(), count, invoked.log());

@@ -124,6 +124,19 @@ enum Event {
             year.deleteOldStack();
         }
     },
+    /** Every job finds the cluster without one of its nodes. */
+    ROLLING_UPDATES {
+        @Override
+        void begin(Year year) {
+            year.cluster.rollNextNode();
+        }
+
+        @Override
+        void end(Year year) {
+            year.cluster.endRollingUpdate();
+        }
+    },
+
     /** A colleague snapshots single etcd clusters, just before the copy and after the last run. */
     MANUAL_SETS {
         @Override
@@ -147,6 +160,11 @@ enum Event {
             case PAUSE -> List.of("STALE_SET");
             default -> List.of();
         };
+    }
+
+    /** Whether a job must fail. A precaution only raises its alarm. */
+    boolean endangersData() {
+        return this != GLACIER_RULE && !signs().isEmpty();
     }
 
     /** Gives the new cluster what the event takes away. */

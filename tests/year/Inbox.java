@@ -132,8 +132,8 @@ public final class Inbox {
                     : State.OK;
         }
         return switch (alarm.get("TreatMissingData").asText()) {
-            case "ignore" -> before;
-            case "notBreaching" -> State.OK;
+            // CloudWatch goes on evaluating the last data point for an unspecified time.
+            case "ignore", "notBreaching" -> before;
             default -> State.INSUFFICIENT_DATA;
         };
     }

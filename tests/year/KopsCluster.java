@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -36,6 +37,7 @@ final class KopsCluster {
 
     private final Map<Slot, Origin> origins = new HashMap<>();
     private final Cloud cloud;
+    private OptionalInt rolled = OptionalInt.empty();
 
     KopsCluster(Cloud cloud) {
         this.cloud = cloud;
@@ -62,6 +64,16 @@ final class KopsCluster {
         slots().forEach(slot -> recreate(slot, snapshot.apply(slot)));
     }
 
+    /** The next node is terminated, and the one before it is back. */
+    void rollNextNode() {
+        rolled = OptionalInt.of(rolled.orElse(0) + 1);
+        update();
+    }
+
+    void endRollingUpdate() {
+        rolled = OptionalInt.empty();
+    }
+
     /** Writes the spec, and creates the volumes of new members and etcd clusters. */
     void update() {
         LinkedHashMap<String, String> zones = new LinkedHashMap<>();
@@ -79,6 +91,10 @@ final class KopsCluster {
                             .createdAt(origin.createdAt())
                             .fromSnapshot(origin.snapshot());
             world = missing.contains(slot) ? world.without(id) : world.without(id).plus(volume);
+        }
+        if (rolled.isPresent()) {
+            List<World.Instance> nodes = world.instances();
+            world = world.withoutInstance(nodes.get(rolled.getAsInt() % nodes.size()).id());
         }
         cloud.replaceResources(world);
         world.objects().forEach(cloud::put);

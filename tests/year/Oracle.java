@@ -31,6 +31,7 @@ final class Oracle {
         LAST_GOOD_SET,
         ALARM_FIRES,
         ALARM_CLEARS,
+        JOB_FAILS,
         EMAIL_ARRIVES,
         EMAIL_EXPLAINS,
         BOUNDED
@@ -145,20 +146,28 @@ final class Oracle {
      * @param isCalm whether nothing is wrong, and nothing has just changed for this job
      */
     void checkAlarm(String job, Deployment.Run run, boolean isCalm) {
-        boolean isReset = lostAt.filter(at -> isWithin(at, Duration.ofDays(7))).isPresent();
+        boolean isReset = lostAt.filter(at -> isWithin(at, Duration.ofDays(30))).isPresent();
         if (job.equals("VerifySnapshots")) {
             mustFailIfOld(job, run, in(cluster.region, false), Duration.ofHours(3));
-            boolean isLoud = run.dangers() > 0 || run.error().isPresent();
-            expect(Rule.ALARM_FIRES, !isReset || isLoud, "an empty cluster serves");
+            expect(Rule.JOB_FAILS, !isReset || run.error().isPresent(), "an empty cluster serves");
         }
         if (job.equals("VerifyCopies")) {
             Predicate<Backup> copies = in(Year.BACKUP_REGION, true);
             mustFailIfOld(job, run, copies, Duration.ofHours(36));
         }
-        if (isCalm) {
+        if (isCalm && !(isReset && job.equals("VerifySnapshots"))) {
             expect(Rule.ALARM_CLEARS, run.error().isEmpty(), job + ": " + run.error().orElse(""));
-            expect(Rule.ALARM_CLEARS, isReset || run.dangers() == 0, job + ": " + run.log());
+            expect(Rule.ALARM_CLEARS, run.dangers() == 0, job + ": " + run.log());
         }
+    }
+
+    /** On the day on which a danger begins, a job that fails must show it. */
+    void checkFailure(Event event, List<Deployment.Run> runs) {
+        boolean isShown =
+                runs.stream()
+                        .filter(run -> run.error().isPresent())
+                        .anyMatch(run -> event.signs().stream().anyMatch(run.log()::contains));
+        expect(Rule.JOB_FAILS, isShown || !event.endangersData(), event + " has failed no job");
     }
 
     /**

@@ -59,8 +59,22 @@ final class Year {
      * @param template of the stack, with a second region
      * @param afterFailover the template of the stack that is then deployed in that region
      * @param isDense whether every hour has a snapshot set on the first two days of an event
+     * @param plainJobs by region, the units or CronJobs that run instead of the stack's functions
      */
-    record Setup(String template, String afterFailover, boolean isDense) {}
+    record Setup(
+            String template,
+            String afterFailover,
+            boolean isDense,
+            Map<String, PlainJobs> plainJobs) {
+        Setup(String template, String afterFailover, boolean isDense) {
+            this(template, afterFailover, isDense, Map.of());
+        }
+
+        Deployment deploy(String region) {
+            return new Deployment(region.equals(Worlds.REGION) ? template : afterFailover, region)
+                    .running(Optional.ofNullable(plainJobs.get(region)));
+        }
+    }
 
     final Cloud cloud;
     final KopsCluster cluster;
@@ -75,6 +89,7 @@ final class Year {
     private Optional<Deployment> oldStack = Optional.empty();
     private Instant changedAt = START;
     private String lastCheck = "";
+    private final List<Deployment.Run> runsOfToday = new ArrayList<>();
 
     private Year(Cloud cloud, Setup setup, List<Event> events) {
         this.cloud = cloud;
@@ -82,7 +97,7 @@ final class Year {
         this.events = events;
         cluster = new KopsCluster(cloud);
         oracle = new Oracle(cloud, cluster);
-        stack = new Deployment(setup.template(), Worlds.REGION);
+        stack = setup.deploy(Worlds.REGION);
     }
 
     /** Returns the first breach of each of the oracle's rules. */
@@ -121,6 +136,7 @@ final class Year {
         events.forEach(event -> event.prepare(cluster));
         cluster.update();
         for (int day : days) {
+            runsOfToday.clear();
             for (int hour = 0; hour < 24; hour++) {
                 liveHour(day, hour);
             }
@@ -130,7 +146,10 @@ final class Year {
                 // No snapshot fails while none is taken.
                 boolean hasEffect = !(event == Event.SNAPSHOTS_FAIL && isPaused);
                 if (day == firstDayOf(event) && hasEffect && !event.signs().isEmpty()) {
-                    oracle.checkEmails(event, emails);
+                    oracle.checkFailure(event, runsOfToday);
+                    if (stack.sendsEmails()) {
+                        oracle.checkEmails(event, emails);
+                    }
                 }
             }
         }
@@ -153,6 +172,9 @@ final class Year {
         cloud.clock().advanceTo(start);
         if (hour == HOUR_OF_EVENTS) {
             beginAndEndEvents(day);
+        }
+        if (HOURS.contains(hour) && ongoing.contains(Event.ROLLING_UPDATES)) {
+            cluster.rollNextNode();
         }
         if (HOURS.contains(hour)) {
             cloud.clock().advanceTo(start.plusSeconds(120));
@@ -206,6 +228,7 @@ final class Year {
                 ongoing.stream().noneMatch(Event::isTrouble)
                         && !cloud.clock().now().isBefore(settled);
         oracle.checkAlarm(job.name(), run, isCalm);
+        runsOfToday.add(run);
         if (job.name().startsWith("Prune") && run.error().isEmpty()) {
             oracle.checkBound(stack, job.name(), isOfCopies ? BACKUP_REGION : cluster.region);
         }
@@ -253,7 +276,7 @@ final class Year {
 
     void failOver() {
         oldStack = Optional.of(stack);
-        stack = new Deployment(setup.afterFailover(), BACKUP_REGION);
+        stack = setup.deploy(BACKUP_REGION);
         cluster.region = BACKUP_REGION;
         restore();
     }

@@ -1,12 +1,17 @@
 package year;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -31,13 +37,36 @@ class YearTest {
     /** With two snapshot sets on a simulated day, the default policy would keep most of them. */
     private static final String SMALL_POLICY = "--keep-hourly 4 --keep-daily 4 --keep-weekly 4";
 
-    private static String template(String region, String options) {
+    private static Harness.Ran scheduled(String region, String options) {
         Map<String, String> shell =
                 Map.of(
                         "AWS_REGION", region,
                         "KOPS_CLUSTER_NAME", Worlds.CLUSTER,
                         "KOPS_STATE_STORE", StateStore.URL);
-        return Harness.scheduled(shell, ("--template " + options).split(" +")).out();
+        return Harness.scheduled(shell, options.split(" +"));
+    }
+
+    private static String template(String region, String options) {
+        return scheduled(region, "--template " + options).out();
+    }
+
+    /** The same schedule as units or as CronJobs. */
+    private static Year.Setup setup(String mode, Path folder) {
+        Map<String, PlainJobs> jobs = new HashMap<>();
+        for (String region : List.of(Worlds.REGION, Year.BACKUP_REGION)) {
+            String copies =
+                    region.equals(Worlds.REGION) ? " --to-region " + Year.BACKUP_REGION : "";
+            String options = " " + SMALL_POLICY + copies;
+            if (mode.equals("systemd")) {
+                scheduled(region, "--systemd " + folder.resolve(region) + options);
+                jobs.put(region, PlainJobs.ofUnits(folder.resolve(region)));
+            } else {
+                JsonNode list = scheduled(region, "--cronjob etcd-ops:1" + options).json();
+                jobs.put(region, PlainJobs.ofCronJobs(list));
+            }
+        }
+        Year.Setup stack = setup(SMALL_POLICY);
+        return new Year.Setup(stack.template(), stack.afterFailover(), false, jobs);
     }
 
     private static Year.Setup setup(String policy) {
@@ -52,6 +81,27 @@ class YearTest {
     @Tag("slow")
     void the_default_schedule_survives(Event event) {
         assertEquals(Map.of(), Year.run(setup(""), List.of(event)));
+    }
+
+    static Stream<Arguments> modesAndEvents() {
+        return Stream.of("systemd", "cronjob")
+                .flatMap(mode -> Stream.of(Event.values()).map(event -> arguments(mode, event)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("modesAndEvents")
+    @Tag("slow")
+    void units_and_cronjobs_fail_only_while_the_data_is_in_danger(
+            String mode, Event event, @TempDir Path folder) {
+        assertEquals(Map.of(), Year.run(setup(mode, folder), List.of(event)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"systemd, BLANK_VOLUMES", "cronjob, VOLUME_MISSING", "systemd, ROLLING_UPDATES"})
+    @Tag("ci")
+    void units_and_cronjobs_notice_an_event_on_its_first_day(
+            String mode, Event event, @TempDir Path folder) {
+        assertEquals(Map.of(), Year.runFirstDays(setup(mode, folder), List.of(event)));
     }
 
     static List<List<Event>> pairs() {
@@ -110,7 +160,7 @@ class YearTest {
 
     /** Only the zip was upgraded, so the jobs have their old options and IAM policies. */
     @ParameterizedTest
-    @ValueSource(strings = {"547283c", "af995b8"})
+    @ValueSource(strings = {"547283c", "af995b8", "ce119820"})
     @Tag("slow")
     void a_released_stack_survives(String commit) throws IOException {
         String template = Files.readString(Path.of("tests/released", commit + "-stack.json"));

@@ -8,6 +8,8 @@ import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import image.ClusterIdentity;
+
 import report.ChangeSection.Change;
 import report.Outcome;
 import report.Report;
@@ -21,6 +23,7 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.RestorePoint;
 import scripts.recovery.state.Retag;
 
+import sets.ConfirmedData;
 import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
@@ -85,7 +88,11 @@ public final class VolumeActions {
         } else if (step instanceof CommandStep.Save) {
             awaitReads(startSet(List.of()).runId());
         } else {
-            haltOn(run(step, List.of()), FAILURES);
+            Report report = run(step, List.of());
+            // An unread fact fails a check, but must not block a restore.
+            if (!report.check().isConcluded() || report.outcome() == Outcome.INTERRUPTED) {
+                haltOn(report, FAILURES);
+            }
         }
     }
 
@@ -152,8 +159,13 @@ public final class VolumeActions {
 
     /** Returns the name of the new snapshot set, if it is restorable. */
     Optional<String> takeSet() {
+        // The operator has confirmed this data, so verify-snapshots must not take it for a reset.
+        List<String> options =
+                seen.record().of(ClusterIdentity.ETCD).hasNewData()
+                        ? ConfirmedData.options(progress.clock().instant())
+                        : List.of();
         List<SnapshotSet> sets =
-                run(new CommandStep.Save(seen.now().cluster(), "", false), List.of()).sets().all();
+                run(new CommandStep.Save(seen.now().cluster(), "", false), options).sets().all();
         boolean isRestorable =
                 sets.stream()
                         .filter(set -> seen.now().etcdNames().contains(set.etcd()))

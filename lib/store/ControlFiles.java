@@ -1,0 +1,36 @@
+package store;
+
+import aws.Connection;
+
+import cluster.Problem;
+import cluster.Problem.Severity;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What both checks ask of a backup store: whether etcd-manager will keep the data that it has. */
+public final class ControlFiles {
+    private ControlFiles() {}
+
+    /** Only a lifecycle rule that does no harm within 30 days is a warning. */
+    public static List<Problem> check(Connection connection, StoreContents contents, Instant now) {
+        List<BackupStore> stores =
+                contents.backups().stream()
+                        .filter(store -> isManaged(contents.spec(), store.etcd()))
+                        .toList();
+        List<Problem> problems = new ArrayList<>();
+        for (BackupStore store : stores) {
+            BackupFindings.dangers(store, Severity.ERROR)
+                    .forEach(danger -> problems.add(danger.asError()));
+        }
+        problems.addAll(Lifecycles.dangers(connection, stores, now, Severity.ERROR));
+        return problems;
+    }
+
+    /** The volumes of an etcd cluster can outlast its removal from the spec. */
+    private static boolean isManaged(ClusterSpec spec, String etcd) {
+        boolean isInSpec = spec.members().isEmpty() || spec.members().containsKey(etcd);
+        return isInSpec && !spec.unmanaged().contains(etcd);
+    }
+}
