@@ -133,7 +133,6 @@ public final class Scheduled implements Callable<Integer> {
     public Integer call() throws IOException {
         checkMode();
         Schedule schedule = options.schedule(console.env());
-        options.warnOfAmbiguity(console);
 
         String prefix = options.prefix();
         if (dockerfile) {

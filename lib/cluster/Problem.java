@@ -22,8 +22,7 @@ public record Problem(String code, Severity severity, String resource, String su
         ProblemCode.BACKUPS, ProblemCode.STALE_BACKUP, ProblemCode.NO_BACKUP, ProblemCode.BACKUP_DAMAGED, ProblemCode.BACKUP_UNREAD,
         ProblemCode.BACKUP_IN_ARCHIVE, ProblemCode.BACKUPS_ARCHIVED, ProblemCode.STORE_UNREAD, ProblemCode.CLUSTER_RESET,
         ProblemCode.NEWEST_SET, ProblemCode.EVENTS_UNSEEN, ProblemCode.ALARM_ACTIVE, ProblemCode.MEMBER_UNKNOWN,
-        ProblemCode.QUOTA_NEAR, ProblemCode.DISK_NEAR_FULL, ProblemCode.CERTIFICATE_EXPIRING, ProblemCode.SNAPSHOT_FAILED,
-        ProblemCode.UNIT_AMBIGUOUS};
+        ProblemCode.QUOTA_NEAR, ProblemCode.DISK_NEAR_FULL, ProblemCode.CERTIFICATE_EXPIRING, ProblemCode.SNAPSHOT_FAILED};
 
     /** Whether it endangers a recovery. --quiet, -o line, the metrics and the schedule go by this. */
     public boolean isDanger() {

@@ -189,12 +189,6 @@ public final class ScheduleOptions {
         return Optional.of(new SecondRegion(toRegion, key));
     }
 
-    public void warnOfAmbiguity(Console console) {
-        keep.ambiguity()
-                .map(unit -> "Warning: " + unit.summary() + " Instead, " + unit.hint() + ".")
-                .ifPresent(console.err()::println);
-    }
-
     /** Warns of each setting that neither the options nor the shell have. */
     public Target target(Console console) {
         return new Target(cluster(console.env()), regionOrWarn(console), stateStoreOrWarn(console));
