@@ -158,7 +158,6 @@ public final class PruneSnapshots extends ReportingCommand {
     @Override
     protected Outcome run(Context ops) {
         ops.session().connection().backoff().retryFor(timeout == null ? DEFAULT_RETRY : timeout);
-        keep.ambiguity().ifPresent(ops.report()::add);
         ops.report().allowClusterWithoutVolumes();
 
         // The case says which snapshot sets stay, and when nothing may be deleted at all.

@@ -108,15 +108,15 @@ public final class SnapshotAll extends ReportingCommand {
     @Option(
             names = "--keep-for",
             paramLabel = "DURATION",
-            converter = KeepTime.Form.class,
+            converter = KeepTime.class,
             description =
-                    "protect the snapshot set from prune-snapshots for this long from now, such as 30d")
-    private KeepTime keepFor;
+                    "protect the snapshot set from prune-snapshots for this long from now, such as 30d or 6m (months)")
+    private Duration keepFor;
 
     @Override
     protected void checkUsage(Context ops) {
         if (keepFor != null
-                && (keepFor.duration().toSeconds() < 1 || keepFor.duration().toDays() > 36_500)) {
+                && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
             throw ops.wrongUsage("--keep-for must be from 1s to 36500d");
         }
     }

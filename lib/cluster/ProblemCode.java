@@ -93,8 +93,6 @@ public enum ProblemCode implements ReportCode {
             "share them and their KMS key; if they use the default EBS key, first copy them to another region with --kms-key"),
     SET_REUSED("the snapshot set already existed, so its snapshots lack all later writes",
             "unless you are resuming that run, repeat the command with a new name or without --set"),
-    UNIT_AMBIGUOUS("a duration from 1m to 24m could mean minutes, or months as in restic; --keep-within reads months, and --keep-for minutes",
-            "write minutes as 7min, and months in days, such as 210d"),
     SET_KEPT("why prune-snapshots keeps a snapshot set", ""),
     NOT_KEPT("the snapshot set is no longer retained, its deletion has already started, or the snapshot has failed and could block new ones", ""),
     QUORUM_IN_DOUBT("quorum is lost or at risk, or the cluster has moved to the backup region, so nothing is pruned",

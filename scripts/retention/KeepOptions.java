@@ -1,7 +1,5 @@
 package scripts.retention;
 
-import cluster.Problem;
-
 import command.KeepTime;
 import command.TextForm;
 
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -58,10 +55,10 @@ public final class KeepOptions {
     @Option(
             names = "--keep-within",
             paramLabel = "DURATION",
-            converter = KeepTime.Form.class,
+            converter = KeepTime.class,
             description =
                     "keep all snapshot sets taken within this duration of the latest one, such as 7d")
-    private KeepTime within = new KeepTime(Duration.ZERO, false);
+    private Duration within = Duration.ZERO;
 
     @Option(
             names = "--keep-set",
@@ -71,12 +68,7 @@ public final class KeepOptions {
     private Set<String> named = Set.of();
 
     public Policy policy() {
-        return new Policy(last, hourly, daily, weekly, monthly, within.longest(), named);
-    }
-
-    /** A warning if --keep-within may mean minutes or months. */
-    public Optional<Problem> ambiguity() {
-        return within.ambiguity("--keep-within", within.longest());
+        return new Policy(last, hourly, daily, weekly, monthly, within, named);
     }
 
     /** Replaces each typed snapshot set name with the name that it stands for. */
@@ -99,8 +91,8 @@ public final class KeepOptions {
 
         List<String> words = new ArrayList<>();
         counts.forEach((option, n) -> words.addAll(List.of(option, n.toString())));
-        if (!within.duration().isZero()) {
-            words.addAll(List.of("--keep-within", KeepTime.unambiguous(within.longest())));
+        if (!within.isZero()) {
+            words.addAll(List.of("--keep-within", KeepTime.unambiguous(within)));
         }
         named.forEach(set -> words.addAll(List.of("--keep-set", set)));
         return words;

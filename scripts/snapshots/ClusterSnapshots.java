@@ -171,7 +171,7 @@ final class ClusterSnapshots {
         taker.labelsLeftOut(snapshots.keySet()).forEach(report::add);
         snapshots.putAll(open.plan().former());
         request.keepFor()
-                .map(time -> KeepUntil.after(report.startedAt(), time.duration()))
+                .map(time -> KeepUntil.after(report.startedAt(), time))
                 .ifPresent(until -> taker.keep(snapshots, until));
         request.lockDays().ifPresent(days -> taker.lock(snapshots, days));
     }

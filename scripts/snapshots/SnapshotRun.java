@@ -54,7 +54,7 @@ public final class SnapshotRun {
             boolean waits,
             Duration timeout,
             Optional<Duration> maxSkew,
-            Optional<KeepTime> keepFor,
+            Optional<Duration> keepFor,
             Optional<Integer> lockDays) {
         /** Then all its snapshots must be found, even those of volumes that nothing else names. */
         boolean mayProtectOldSet() {
@@ -252,9 +252,8 @@ public final class SnapshotRun {
         step.line().ifPresent(ops::say);
     }
 
-    public void reportProtection(KeepTime time) {
-        time.ambiguity("--keep-for", time.duration()).ifPresent(report::add);
-        String period = KeepTime.inWords(time.duration());
+    public void reportProtection(Duration time) {
+        String period = KeepTime.inWords(time);
         if (request.isDryRun()) {
             ops.say("Would protect the snapshot set for " + period);
         } else if (hasChangedAws && firstFailure.isEmpty()) {
