@@ -533,6 +533,13 @@ public final class Ec2Queries implements ClusterSearch {
         return found.stream().filter(s -> SnapshotRecord.isOfSet(s, set, cluster)).toList();
     }
 
+    /** The same for all clusters; as of the search, if there was one. */
+    public List<Snapshot> snapshotsOfSet(String set) {
+        List<Snapshot> found = searched.map(EtcdSnapshots::all)
+                .orElseGet(() -> described("describing snapshot set " + set, filter("tag:" + OwnTags.SET, List.of(set))));
+        return found.stream().filter(s -> set.equals(s.tags().get(OwnTags.SET))).toList();
+    }
+
     /** The same among the snapshots of these volumes, which needs no search of the region. */
     public List<Snapshot> snapshotsOfSet(String set, String cluster, Collection<String> volumes) {
         return snapshotsOfVolumes(volumes).stream().filter(s -> SnapshotRecord.isOfSet(s, set, cluster)).toList();
@@ -590,12 +597,21 @@ public final class Ec2Queries implements ClusterSearch {
 
     /** The ids of the snapshots that nobody may delete yet. A lock that has expired stays in the list (API reference). */
     public Set<String> lockedSnapshots() {
-        return Set.copyOf(paged("describing locked snapshots in " + region, token -> {
+        return lockEnds().keySet();
+    }
+
+    /** When each of those locks ends. The days of a lock count from the completion of its snapshot, so EC2 may not know that yet. */
+    public Map<String, Instant> lockEnds() {
+        Map<String, Instant> ends = new HashMap<>();
+        paged("describing locked snapshots in " + region, token -> {
             var reply = ec2.describeLockedSnapshots(r -> r.maxResults(MOST_ITEMS).nextToken(token));
-            List<String> locked = reply.snapshots().stream().filter(s -> !"expired".equals(s.lockStateAsString()))
-                    .map(s -> text(s.snapshotId())).toList();
-            return new Page<>(locked, reply.nextToken());
-        }));
+            return new Page<>(reply.snapshots(), reply.nextToken());
+        }).stream().filter(lock -> !"expired".equals(lock.lockStateAsString())).forEach(lock -> {
+            Instant earliest = Objects.requireNonNullElse(lock.lockCreatedOn(), Instant.EPOCH)
+                    .plus(Objects.requireNonNullElse(lock.lockDuration(), 0), ChronoUnit.DAYS);
+            ends.put(text(lock.snapshotId()), Objects.requireNonNullElse(lock.lockExpiresOn(), earliest));
+        });
+        return ends;
     }
 
     /** The images of the account that use one of these snapshots, by the snapshot. EC2 deletes none of these. */
