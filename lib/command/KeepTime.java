@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * to {@code 24m} are months here.
  */
 public final class KeepTime implements ITypeConverter<Duration>, Typed.Form {
-    private static final Pattern MONTHS = Pattern.compile("\\+?0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m\\.?");
+    private static final Pattern MONTHS =
+            Pattern.compile("\\+?0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m\\.?");
     private static final Duration LONGEST_MONTH = Duration.ofDays(31);
 
     @Override

@@ -28,8 +28,7 @@ class MinutesOrMonthsTest {
         "7 minutes, 7 minutes,  2",
         "PT7M,      7 minutes,  2"
     })
-    void keep_within_keeps_what_either_reading_would(
-            String typed, String inWords, int deleted) {
+    void keep_within_keeps_what_either_reading_would(String typed, String inWords, int deleted) {
         try (Cloud cloud = start(TWO_ETCDS.plus(sets(TWO_ETCDS, 0, 1, 214 * 24, 240 * 24)))) {
             Harness.Ran plan =
                     Harness.in(cloud).prune("--cluster", Worlds.CLUSTER, "--keep-within", typed);
