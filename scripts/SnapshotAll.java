@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
 
 import report.Outcome;
 
+import scripts.snapshots.SetProtection;
 import scripts.snapshots.SnapshotRun;
 
 import store.BackupStores;
@@ -49,17 +50,17 @@ import java.util.Optional;
             "The snapshots are tagged as one snapshot set."
         },
         exitCodeList = {
-            "0:the snapshot set is restorable, all snapshots were started (--no-wait), or the volumes were listed (--dry-run)",
+            "0:the snapshot set is restorable, all snapshots were started (--no-wait), the volumes were listed (--dry-run), or the snapshot set is protected (--protect)",
             "1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:refused: no etcd volumes were found in the region, or all are younger than the snapshot set",
+            "20:refused: no etcd volumes were found in the region, --set names an old snapshot set, or --protect an unknown one",
             "21:a snapshot or tag is missing, snapshot start times differ by more than --max-skew, or the cluster is unhealthy",
             "22:AWS API error, or AWS rejected every snapshot",
             "130:interrupted; re-run the command with --set to complete the snapshot set"
         },
         footer = {
             "  ./jbang snapshot-all --cluster k8s.mycompany.tld --keep-for 30d",
-            "  ./jbang snapshot-all --dry-run"
+            "  ./jbang snapshot-all --protect night-1 --keep-for 30d"
         })
 public final class SnapshotAll extends ReportingCommand {
     @Mixin private ClusterOptions.AnyCluster cluster;
@@ -85,9 +86,17 @@ public final class SnapshotAll extends ReportingCommand {
             paramLabel = "ID",
             converter = TextForm.SetName.class,
             description =
-                    "the name of a new snapshot set, or of an existing one to complete; also accepts a time such as "
+                    "the name of a new snapshot set, or of one from the last 2 hours to complete; also accepts a time such as "
                             + "2026-11-21T02:00:00Z (default: the run ID)")
     private String set;
+
+    @Option(
+            names = "--protect",
+            paramLabel = "ID",
+            converter = TextForm.SetName.class,
+            description =
+                    "take no snapshots, and apply --keep-for or --lock to this existing snapshot set")
+    private String protect;
 
     @Option(
             names = "--max-skew",
@@ -115,14 +124,22 @@ public final class SnapshotAll extends ReportingCommand {
 
     @Override
     protected void checkUsage(Context ops) {
-        if (keepFor != null
-                && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
+        if (keepFor != null && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
             throw ops.wrongUsage("--keep-for must be from 1s to 36500d");
+        }
+        if (protect != null && set != null) {
+            throw ops.wrongUsage("--protect takes no snapshots, so it cannot be used with --set");
+        }
+        if (protect != null && keepFor == null && lockDays == null) {
+            throw ops.wrongUsage("--protect needs --keep-for or --lock");
         }
     }
 
     @Override
     protected Outcome run(Context ops) {
+        if (protect != null) {
+            return new SetProtection(ops, request(ops)).apply();
+        }
         SnapshotRun run = new SnapshotRun(ops, stores, request(ops));
         try {
             // Reads the region's etcd volumes and nodes, and searches for earlier snapshots. If
@@ -149,9 +166,10 @@ public final class SnapshotAll extends ReportingCommand {
     }
 
     private SnapshotRun.Request request(Context ops) {
+        Optional<String> name = Optional.ofNullable(protect == null ? set : protect);
         return new SnapshotRun.Request(
-                set == null ? ops.report().runId() : set,
-                set != null,
+                name.orElse(ops.report().runId()),
+                name.isPresent(),
                 isDryRun,
                 !skipsWait,
                 timeout,

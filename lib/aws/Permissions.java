@@ -32,6 +32,7 @@ public final class Permissions {
     private static final String RECOVER = "recover";
     private static final String ANY = "*";
     private static final String STORE = "--state-store";
+    private static final String PROTECT = "--protect";
     /** The same in every partition (KMS Developer Guide, "kms:ViaService"; kops 268927e, iam_builder.go, kmsViaServices). */
     private static final String VIA_SUFFIX = ".amazonaws.com";
     /** No option: the profile names the roles. */
@@ -107,14 +108,14 @@ public final class Permissions {
     private static final List<Row> TABLE = List.of(
             row("AssumeRole", t -> t.has(ROLE), t -> t.values(ROLE), List.of(), "sts:AssumeRole"),
             row("Look", t -> !t.has("--file"), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeSnapshots"),
-            row("Look", t -> !t.is(INSPECT), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumes",
+            row("Look", t -> !t.is(INSPECT) && !t.has(PROTECT), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumes",
                     "ec2:DescribeInstances"),
             row("Look", t -> t.is(VERIFY, PRUNE, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
             row("Look", t -> t.is(VERIFY, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
                     "ec2:ListSnapshotsInRecycleBin"),
             row("Look", t -> t.is(PRUNE, LIST), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
                     "ec2:DescribeImages"),
-            row("Look", t -> changes(t, COPY) && t.has("--lock"), t -> List.of(ANY), List.of(IN_REGION),
+            row("Look", t -> (changes(t, COPY) || t.has(PROTECT)) && t.has("--lock"), t -> List.of(ANY), List.of(IN_REGION),
                     "ec2:DescribeLockedSnapshots"),
             row("Look", t -> t.is(COPY), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeAvailabilityZones"),
             row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, FIX, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
@@ -141,6 +142,10 @@ public final class Permissions {
                     t -> List.of("CreateSnapshots", "CreateSnapshot"))), "ec2:CreateTags"),
             row("LabelSnapshots", Permissions::takes, Permissions::snapshots, List.of(OURS), "ec2:CreateTags"),
             row("LockSnapshots", t -> takes(t) && t.has("--lock"), Permissions::snapshots, List.of(OURS,
+                    new If("NumericEquals", "ec2:SnapshotLockDuration", t -> t.values("--lock"))), "ec2:LockSnapshot"),
+            row("KeepSet", t -> protects(t) && t.has("--keep-for"), Permissions::snapshots, List.of(OURS, OF_SET, HAS_KEYS,
+                    new If("ForAllValues:String", "aws:TagKeys", t -> List.of(OwnTags.KEEP_UNTIL))), "ec2:CreateTags"),
+            row("LockSet", t -> protects(t) && t.has("--lock"), Permissions::snapshots, List.of(OURS, OF_SET,
                     new If("NumericEquals", "ec2:SnapshotLockDuration", t -> t.values("--lock"))), "ec2:LockSnapshot"),
 
             row("MarkSnapshots", t -> changes(t, PRUNE), Permissions::snapshots, List.of(OURS,
@@ -243,7 +248,11 @@ public final class Permissions {
     }
 
     private static boolean takes(Task t) {
-        return t.is(SNAPSHOT) && !t.has("--dry-run");
+        return t.is(SNAPSHOT) && !t.has(PROTECT) && !t.has("--dry-run");
+    }
+
+    private static boolean protects(Task t) {
+        return t.has(PROTECT) && !t.has("--dry-run");
     }
 
     private static boolean changes(Task t, String command) {
@@ -267,7 +276,7 @@ public final class Permissions {
         if (exports(t)) {
             return true;
         }
-        if (t.values(STORE).stream().noneMatch(url -> url.startsWith("s3://"))) {
+        if (t.has(PROTECT) || t.values(STORE).stream().noneMatch(url -> url.startsWith("s3://"))) {
             return false;
         }
         boolean readsSnapshots = t.is(INSPECT) && !t.has("--file");
@@ -310,7 +319,7 @@ public final class Permissions {
         if (t.has("--set") && t.has("--start")) {
             return List.of(ANY);
         }
-        return t.has("--set") ? Stream.of("--set", "--not-in").flatMap(o -> t.values(o).stream()).toList() : List.of();
+        return t.has("--set") ? Stream.of("--set", "--not-in").flatMap(o -> t.values(o).stream()).toList() : t.values(PROTECT);
     }
 
     private static List<String> snapshots(Task t) {

@@ -1,6 +1,5 @@
 package sets;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,8 +12,6 @@ import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Instance;
 import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Times;
 import cluster.ValueForms;
 import cluster.Volume;
 import cluster.EtcdCluster;
@@ -28,12 +25,9 @@ import cluster.Clusters;
  * @param calls       one call each, to be made side by side
  * @param impossible volumes in a state of which EC2 takes no snapshot
  * @param standing   what the set has already; the same command again adds only what is missing
- * @param leftOut    volumes that are younger than the set, or have replaced one of its volumes. Their data would spoil it
- * @param former     the set's snapshots of volumes that the cluster no longer has
  */
-public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Map<Source, Snapshot> standing, List<Source> leftOut,
-                           Map<Source, Snapshot> former) {
-    public static final SnapshotPlan NOTHING = new SnapshotPlan(List.of(), List.of(), Map.of(), List.of(), Map.of());
+public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Map<Source, Snapshot> standing) {
+    public static final SnapshotPlan NOTHING = new SnapshotPlan(List.of(), List.of(), Map.of());
     /** EC2 takes no more exclusions in one CreateSnapshots (API reference, InstanceSpecification). */
     private static final int MOST_EXCLUSIONS = 40;
 
@@ -62,10 +56,6 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
         Facts facts = index.facts();
         List<Source> all = sources(index, judged);
         Map<Source, Snapshot> standing = standing(all, ofSet);
-        List<Snapshot> sound = ofSet.stream().filter(snapshot -> !snapshot.isFailed()).toList();
-        Instant began = Times.earliest(sound, Snapshot::startAt).orElse(Instant.MAX);
-        Map<Source, Snapshot> former = former(sound, all, judged);
-        List<Source> leftOut = new ArrayList<>();
         List<Source> impossible = new ArrayList<>();
         Map<String, List<Source>> byInstance = new LinkedHashMap<>();
         List<SnapshotCall> calls = new ArrayList<>();
@@ -74,10 +64,7 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
             if (standing.containsKey(source)) {
                 continue;
             }
-            boolean hasReplaced = former.keySet().stream().anyMatch(old -> old.etcd.equals(source.etcd) && old.member.equals(source.member));
-            if (hasReplaced || source.volume().createdAt().isAfter(began)) {
-                leftOut.add(source);
-            } else if (!source.volume().isReadable()) {
+            if (!source.volume().isReadable()) {
                 impossible.add(source);
             } else if (holder.isEmpty()) {
                 calls.add(new SnapshotCall("", List.of(source), List.of()));
@@ -93,35 +80,7 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
                 sources.forEach(s -> calls.add(new SnapshotCall("", List.of(s), List.of())));
             }
         });
-        return new SnapshotPlan(List.copyOf(calls), impossible, standing, leftOut, former);
-    }
-
-    private static Map<Source, Snapshot> former(List<Snapshot> ofSet, List<Source> current, List<EtcdCluster> judged) {
-        Map<Source, Snapshot> former = new LinkedHashMap<>();
-        for (Snapshot snapshot : ofSet) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
-            String id = SnapshotRecord.sourceVolume(snapshot);
-            boolean isJudged = judged.stream().anyMatch(etcd -> record.etcd().equals(Optional.of(etcd.etcd())));
-            if (isJudged && current.stream().noneMatch(source -> source.volume().id().equals(snapshot.volume()))) {
-                Volume gone = new Volume(id, "deleted", record.zone().orElse(""), Instant.EPOCH, snapshot.sizeGib(), "", 0, 0,
-                        snapshot.encrypted(), snapshot.kmsKey(), "", List.of(), Map.of());
-                former.putIfAbsent(new Source(gone, record.etcd().get(), record.member().orElse(""), record.members().orElse(List.of()),
-                        SnapshotRecord.isMaybeEmpty(snapshot)), snapshot);
-            }
-        }
-        return former;
-    }
-
-    /** All that the set has already. */
-    public Map<Source, Snapshot> existing() {
-        Map<Source, Snapshot> existing = new LinkedHashMap<>(standing);
-        existing.putAll(former);
-        return existing;
-    }
-
-    /** Whether the cluster's volumes have changed since the set was taken, so that only its own tags describe it. */
-    public boolean isOfOtherVolumes() {
-        return !leftOut.isEmpty() || !former.isEmpty();
+        return new SnapshotPlan(List.copyOf(calls), impossible, standing);
     }
 
     /**

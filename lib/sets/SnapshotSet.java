@@ -109,6 +109,10 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         return archived ? Verdict.ARCHIVED : Verdict.RESTORABLE;
     }
 
+    public boolean isRestorableOnceCompleted() {
+        return onceCompleted().verdict() == Verdict.RESTORABLE;
+    }
+
     /**
      * Whether a quorum of the members have a completed snapshot with data of a known age. Unlike
      * {@link SnapshotSets#mayBringQuorum}, it allows two volumes for one member.

@@ -4,11 +4,9 @@ import aws.AwsFailure;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Verdict;
 
@@ -27,7 +25,6 @@ import sets.SetFindings;
 import sets.SnapshotPlan;
 import sets.SnapshotPlan.Source;
 import sets.SnapshotSet;
-import sets.SnapshotSets;
 import sets.SnapshotTags;
 
 import store.BackupStores;
@@ -54,6 +51,7 @@ final class ClusterSnapshots {
     private final Report report;
     private final Ec2Queries queries;
     private final SnapshotRun.Request request;
+    private final SetName name;
     private final String cluster;
     private final Consumer<SnapshotStep> log;
     private final SnapshotTaker taker;
@@ -70,12 +68,14 @@ final class ClusterSnapshots {
     ClusterSnapshots(
             Context ops,
             SnapshotRun.Request request,
+            SetName name,
             Ec2Writer writer,
             Turns turns,
             String cluster,
             Consumer<SnapshotStep> log) {
         this.ops = ops;
         this.request = request;
+        this.name = name;
         this.cluster = cluster;
         this.log = log.andThen(this::remember);
         report = ops.report();
@@ -105,7 +105,15 @@ final class ClusterSnapshots {
     void start(Clusters index, List<EtcdCluster> etcds) {
         statuses = etcds;
         sources = SnapshotPlan.sources(index, etcds);
-        plan = plan(index, etcds, () -> existing(index, sources));
+        plan =
+                plan(
+                        index,
+                        etcds,
+                        () -> {
+                            List<Snapshot> existing = existing(index, sources);
+                            name.mustBeRetry(cluster, existing, etcds, sources);
+                            return existing;
+                        });
         start(plan);
     }
 
@@ -146,13 +154,13 @@ final class ClusterSnapshots {
     }
 
     private void start(SnapshotPlan due) {
-        due.existing().forEach((source, old) -> log.accept(SnapshotStep.already(source, old)));
+        due.standing().forEach((source, old) -> log.accept(SnapshotStep.already(source, old)));
         SetFindings.impossible(due).forEach(report::add);
         if (request.isDryRun()) {
             for (SnapshotPlan.SnapshotCall call : due.calls()) {
                 call.sources().forEach(source -> log.accept(SnapshotStep.planned(source)));
             }
-            snapshots = due.existing();
+            snapshots = due.standing();
         } else {
             calls = Optional.of(taker.start(due));
         }
@@ -169,7 +177,6 @@ final class ClusterSnapshots {
         snapshots = taker.label(snapshots);
         taker.strays().forEach(report::add);
         taker.labelsLeftOut(snapshots.keySet()).forEach(report::add);
-        snapshots.putAll(open.plan().former());
         request.keepFor()
                 .map(time -> KeepUntil.after(report.startedAt(), time))
                 .ifPresent(until -> taker.keep(snapshots, until));
@@ -178,7 +185,7 @@ final class ClusterSnapshots {
 
     /** The new snapshots, also while other calls are under way, and those that the set had. */
     List<Snapshot> known() {
-        return Stream.of(taker.created(), plan.existing().values(), snapshots.values())
+        return Stream.of(taker.created(), plan.standing().values(), snapshots.values())
                 .flatMap(Collection::stream)
                 .toList();
     }
@@ -201,37 +208,21 @@ final class ClusterSnapshots {
         if (!request.isSetNamed()) {
             return List.of();
         }
-        String set = request.set();
         Set<String> volumes = new TreeSet<>(index.everHad(cluster));
         wanted.forEach(source -> volumes.add(source.volume().id()));
-        List<Snapshot> existing = new ArrayList<>(queries.snapshotsOfSet(set, cluster, volumes));
-        if (request.mayProtectOldSet()) {
-            queries.snapshotsOfCluster(cluster).stream()
-                    .filter(snapshot -> SnapshotRecord.isOfSet(snapshot, set, cluster))
-                    .filter(snapshot -> !volumes.contains(snapshot.volume()))
-                    .forEach(existing::add);
-        }
-        return existing;
+        return queries.snapshotsOfSet(request.set(), cluster, volumes);
     }
 
-    /** Otherwise old snapshots, even those of former volumes, would look like a new backup. */
-    void warnIfReused(Clusters index) {
-        List<Snapshot> existing = new ArrayList<>(plan.existing().values());
-        index.records(cluster).stream()
-                .filter(record -> SnapshotRecord.isOfSet(record, request.set(), cluster))
-                .forEach(existing::add);
-        existing.removeIf(Snapshot::isFailed);
-        Times.earliest(existing, Snapshot::startAt).ifPresent(this::warnOfReuse);
+    /** Otherwise the snapshots of the earlier attempt would look like a backup of this minute. */
+    void warnIfContinued() {
+        Times.earliest(List.copyOf(plan.standing().values()), Snapshot::startAt)
+                .ifPresent(this::warnOfEarlierAttempt);
     }
 
-    private void warnOfReuse(Instant takenAt) {
+    private void warnOfEarlierAttempt(Instant takenAt) {
         String summary =
-                "snapshot set %s already existed. Its snapshots from %s, were reused and lack all later writes"
+                "continued snapshot set %s. Its snapshots from %s, lack all later writes"
                         .formatted(request.set(), TimeText.withAge(takenAt, report.startedAt()));
-        if (leavesOutVolumes()) {
-            summary +=
-                    ". It gets no snapshot of " + Plural.of(plan.leftOut().size(), "newer volume");
-        }
         report.add(Problem.warning(ProblemCode.SET_REUSED, request.set(), summary));
     }
 
@@ -260,18 +251,11 @@ final class ClusterSnapshots {
     }
 
     List<SnapshotSet> sets() {
-        return plan.isOfOtherVolumes()
-                ? SnapshotSets.of(cluster, List.copyOf(snapshots.values()))
-                : SnapshotSet.of(request.set(), statuses, snapshots);
+        return SnapshotSet.of(request.set(), statuses, snapshots);
     }
 
     boolean hasNothingToTake() {
         return snapshots.isEmpty() && plan.calls().isEmpty();
-    }
-
-    /** Whether the set is older than some volumes, and so cannot get their snapshots. */
-    boolean leavesOutVolumes() {
-        return !plan.leftOut().isEmpty();
     }
 
     boolean hasImpossibleSnapshot() {

@@ -6,7 +6,6 @@ import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
@@ -25,6 +24,7 @@ import report.Report;
 import scripts.snapshots.SnapshotTaker.SnapshotStep;
 import scripts.snapshots.SnapshotTaker.SnapshotWatch;
 
+import sets.KeepUntil;
 import sets.SetFindings;
 import sets.SnapshotPlan.Source;
 import sets.SnapshotSet;
@@ -45,7 +45,7 @@ import java.util.function.Predicate;
 /** The steps of snapshot-all for all selected clusters, and their outcome. */
 public final class SnapshotRun {
     /**
-     * @param set the name from --set, otherwise the run ID
+     * @param set the name from --set or --protect, otherwise the run ID
      */
     public record Request(
             String set,
@@ -55,17 +55,13 @@ public final class SnapshotRun {
             Duration timeout,
             Optional<Duration> maxSkew,
             Optional<Duration> keepFor,
-            Optional<Integer> lockDays) {
-        /** Then all its snapshots must be found, even those of volumes that nothing else names. */
-        boolean mayProtectOldSet() {
-            return isSetNamed && (keepFor.isPresent() || lockDays.isPresent());
-        }
-    }
+            Optional<Integer> lockDays) {}
 
     private final Context ops;
     private final Report report;
     private final BackupStores stores;
     private final Request request;
+    private final SetName name;
 
     /** One for all clusters, because it paces the calls. */
     private final Ec2Writer writer;
@@ -85,6 +81,7 @@ public final class SnapshotRun {
         this.stores = stores;
         this.request = request;
         report = ops.report();
+        name = new SetName(ops, request);
         writer = new Ec2Writer(ops.session().connection());
         writer.backoff().retryFor(request.timeout());
     }
@@ -100,7 +97,7 @@ public final class SnapshotRun {
                 ops.scope().clusters(volumes).stream()
                         .filter(cluster -> needsNoSearch(index, cluster))
                         .toList();
-        if (request.isDryRun() || request.mayProtectOldSet() || healthy.isEmpty()) {
+        if (request.isDryRun() || healthy.isEmpty()) {
             return;
         }
         ops.names().clusters(volumes);
@@ -116,7 +113,9 @@ public final class SnapshotRun {
                                 volume ->
                                         volume.snapshot().isEmpty()
                                                 && volume.createdAt().isAfter(since));
-        return !mayBeEmpty && ops.loader().isHealthy(index, cluster);
+        return !mayBeEmpty
+                && name.needsNoSearch(index.volumes(cluster))
+                && ops.loader().isHealthy(index, cluster);
     }
 
     /** A cluster whose calls are blocked is left to {@link #finishClusters}. */
@@ -126,8 +125,10 @@ public final class SnapshotRun {
         if (started.isEmpty() || !clusters.equals(ops.scope().clusters(seen))) {
             clusters = ops.names().clusters(seen);
         }
+        Clusters unread = new Clusters(seen);
+        name.searchEarlierUse(unread, clusters);
         if (clusters.size() > 1) {
-            startBeforeFurtherReads(new Clusters(seen), clusters);
+            startBeforeFurtherReads(unread, clusters);
         }
         Clusters index = new Clusters(withoutOwn(ops.loader().withRecords(seen, clusters)));
         clusters.forEach(cluster -> ops.names().mustHaveTrace(index.facts(), cluster));
@@ -137,15 +138,14 @@ public final class SnapshotRun {
                 start(index, cluster, etcds);
             }
             ClusterSnapshots snapshots = started.get(cluster);
-            snapshots.warnIfReused(index);
+            snapshots.warnIfContinued();
             unfinished.put(snapshots, () -> snapshots.addRevealed(index, etcds));
         }
     }
 
     /** The set's own snapshots are no evidence that a volume has data. */
     private Facts withoutOwn(Facts facts) {
-        return facts.withoutSnapshots(
-                started.values().stream().flatMap(cluster -> cluster.known().stream()).toList());
+        return facts.withoutSnapshots(known());
     }
 
     /** The reads that an unhealthy cluster needs may be slow, or fail. */
@@ -161,7 +161,7 @@ public final class SnapshotRun {
 
     private void start(Clusters index, String cluster, List<EtcdCluster> etcds) {
         ClusterSnapshots snapshots =
-                new ClusterSnapshots(ops, request, writer, turns, cluster, this::log);
+                new ClusterSnapshots(ops, request, name, writer, turns, cluster, this::log);
         boolean isAlone = report.clusters().size() == 1;
         if (isAlone) {
             turns.markAllStarted();
@@ -280,7 +280,8 @@ public final class SnapshotRun {
     private Foreseen unfinished(AwsFailure failure, Outcome outcome) {
         List<String> set = request.isSetNamed() ? List.of() : List.of("--set", request.set());
         String work = "Snapshot set " + request.set();
-        return ops.awsErrors().unfinished(work, failure, outcome, ops.commands().same(set));
+        String again = canContinue() ? ops.commands().same(set) : ops.commands().without("--set");
+        return ops.awsErrors().unfinished(work, failure, outcome, again);
     }
 
     public void reportSets() {
@@ -306,9 +307,7 @@ public final class SnapshotRun {
             throw ops.awsErrors().explain(firstFailure.get());
         }
         if (started.values().stream().allMatch(ClusterSnapshots::hasNothingToTake)) {
-            throw anyCluster(ClusterSnapshots::leavesOutVolumes)
-                    ? refuseOldSet()
-                    : ops.names().refuseForWantOfVolumes();
+            throw ops.names().refuseForWantOfVolumes();
         }
         if (lastFailure.filter(AwsFailure::isOfCredentials).isPresent()) {
             throw unfinished(lastFailure.get(), Outcome.PARTIAL);
@@ -322,7 +321,7 @@ public final class SnapshotRun {
             return Outcome.PARTIAL;
         }
         if (anyCluster(cluster -> !cluster.isHealthy())
-                || has(sets, SnapshotSet.Verdict.INCOMPLETE)) {
+                || !sets.stream().allMatch(SnapshotSet::isRestorableOnceCompleted)) {
             return Outcome.DEGRADED;
         }
         return hasChangedAws ? Outcome.DONE : Outcome.UNCHANGED;
@@ -339,16 +338,6 @@ public final class SnapshotRun {
                 .ifPresent(report::add);
     }
 
-    private Foreseen refuseOldSet() {
-        String set = request.set();
-        String why =
-                "snapshot set "
-                        + set
-                        + " is older than these volumes, so it cannot get their snapshots";
-        String withNewName = ops.commands().without("--set");
-        return ops.refuse(List.of(Problem.error(ProblemCode.SET_REUSED, set, why, withNewName)));
-    }
-
     private void suggestNext(List<SnapshotSet> sets) {
         ops.awsErrors().adviseOn(firstFailure);
         CommandLines commands = ops.commands();
@@ -362,10 +351,33 @@ public final class SnapshotRun {
             report.next(commands.of(List.of("verify-quorum-volumes"), cluster));
         }
         if (sets.stream().anyMatch(set -> set.verdict() != SnapshotSet.Verdict.RESTORABLE)) {
-            boolean needsNewSet = anyCluster(ClusterSnapshots::leavesOutVolumes);
-            List<String> set = needsNewSet ? List.of() : List.of("--set", request.set());
+            List<String> set = canContinue() ? List.of("--set", request.set()) : List.of();
             report.next(commands.of(List.of("snapshot-all"), cluster, set, stores.again(), safety));
         }
+        if (isLeftToPruning()) {
+            ops.say("Pruning will delete this snapshot set. Protect it with --keep-for.");
+            if (!request.isDryRun()) {
+                List<String> protect = List.of("--protect", request.set(), "--keep-for", "30d");
+                report.next(commands.of(List.of("snapshot-all"), cluster, protect));
+            }
+        }
+    }
+
+    /** Whoever names a set probably wants to come back to it. */
+    private boolean isLeftToPruning() {
+        return name.isByPerson()
+                && request.keepFor().isEmpty()
+                && request.lockDays().isEmpty()
+                && KeepUntil.inEffect(known(), ops.now()).isEmpty();
+    }
+
+    /** After a long --timeout, the set's name would be refused. */
+    private boolean canContinue() {
+        return known().stream().noneMatch(snapshot -> SetName.isOld(snapshot.startAt(), ops.now()));
+    }
+
+    private List<Snapshot> known() {
+        return started.values().stream().flatMap(cluster -> cluster.known().stream()).toList();
     }
 
     /** Whether a snapshot or a tag is missing, or a set is not as it was requested. */

@@ -105,10 +105,6 @@ public final class SnapshotTaker {
             this.takings = takings;
         }
 
-        SnapshotPlan plan() {
-            return plan;
-        }
-
         CompletableFuture<Void> ended() {
             return ended;
         }

@@ -1,5 +1,7 @@
 //SOURCES ClusterSnapshots.java
 //SOURCES MissingSnapshots.java
+//SOURCES SetName.java
+//SOURCES SetProtection.java
 //SOURCES SnapshotRun.java
 //SOURCES SnapshotTaker.java
 //SOURCES Turns.java

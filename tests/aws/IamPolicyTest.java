@@ -132,6 +132,9 @@ class IamPolicyTest {
                         .untag("KubernetesCluster").untag("Name").untag("kubernetes.io/cluster/" + C)),
                         Worlds.named("nodes-gone")), harness -> { }, Harness::snapshotAll),
                 row("snapshot, dry run", THREE, Harness::snapshotAll, "--dry-run"),
+                row("protect", taken, Harness::snapshotAll, "--cluster", C, "--protect", "s1", "--keep-for", "30d", "--state-store", STORE),
+                row("protect, lock", taken, Harness::snapshotAll, "--protect", "s1", "--lock", "2"),
+                row("protect, dry run", taken, Harness::snapshotAll, "--protect", "s1", "--keep-for", "30d", "--lock", "2", "--dry-run"),
                 row("prune", sets, Harness::prune, "--cluster", C, "--keep-last", "2", "--yes"),
                 row("prune, plan", sets, Harness::prune, "--cluster", C, "--keep-last", "2"),
                 // In the second world, the set has been copied and only lacks its locks.

@@ -14,6 +14,8 @@ import practice.Fault;
 import practice.World;
 import practice.Worlds;
 
+import report.Report;
+
 import support.Harness;
 import support.RestoreFixture;
 import support.RestoreProxy;
@@ -132,15 +134,40 @@ class LargeAccountTest {
     @Test
     void a_healthy_cluster_is_snapshotted_before_the_search_and_only_once() {
         try (Cloud cloud = start(THREE)) {
-            Harness.Ran ran = run(cloud, "snapshot-all --set now").mustEnd("done", 0);
+            String set = Report.RUN_TIME.format(cloud.clock().now());
+            Harness.Ran ran = run(cloud, "snapshot-all --set " + set).mustEnd("done", 0);
             assertEquals(3, searchesBeforeSnapshots(cloud));
             assertEquals(List.of(), ran.warnings());
             assertFalse(ran.statuses().contains("already"), ran.shown());
             assertEquals(List.of("restorable", "restorable"), ran.texts("sets", "verdict"));
 
-            Harness.Ran again = run(cloud, "snapshot-all --set now").mustEnd("unchanged", 0);
+            Harness.Ran again = run(cloud, "snapshot-all --set " + set).mustEnd("unchanged", 0);
             assertEquals(List.of("SET_REUSED"), again.warnings());
-            assertEquals(6, ofSet(cloud.snapshots(), "now").size());
+            assertEquals(6, ofSet(cloud.snapshots(), set).size());
+        }
+    }
+
+    /** Only the search shows a set whose volumes are gone. The empty name is a schedule's. */
+    @ParameterizedTest
+    @CsvSource({"before-upgrade, 30000", "'', 30000", "'', 10"})
+    void a_set_of_replaced_volumes_gets_no_snapshot(String typed, int minutesOld) {
+        Instant at = Instant.now().minus(Duration.ofMinutes(minutesOld));
+        String set = typed.isEmpty() ? Report.RUN_TIME.format(at) : typed;
+        World former = THREE.withVolumes(v -> v.id(Worlds.id("vol", v.id())));
+        Instant launch = at.plusSeconds(60);
+        World rolledBack =
+                THREE.withInstances(
+                        n ->
+                                new World.Instance(
+                                        n.id(),
+                                        n.zone(),
+                                        n.state(),
+                                        n.rootDevice(),
+                                        n.tags(),
+                                        launch));
+        try (Cloud cloud = start(rolledBack.plus(Worlds.set(set, former, at)))) {
+            run(cloud, "snapshot-all --set " + set).mustEnd("refused", 20);
+            assertEquals(6, ofSet(cloud.snapshots(), set).size());
         }
     }
 
@@ -154,10 +181,11 @@ class LargeAccountTest {
                         .plus(Worlds.set("before", THREE, daysAgo(11)));
         try (Cloud cloud = start(recreated)) {
             cloud.fault(Fault.nth(12, "DescribeSnapshots", Fault.Kind.DENIED));
-            run(cloud, "snapshot-all --set now").mustEnd("unknown", 22);
-            run(cloud, "snapshot-all --set now").mustEnd("degraded", 21);
+            String name = Report.RUN_TIME.format(cloud.clock().now());
+            run(cloud, "snapshot-all --set " + name).mustEnd("unknown", 22);
+            run(cloud, "snapshot-all --set " + name).mustEnd("degraded", 21);
             assertEquals(waitsForSearch, searchesBeforeSnapshots(cloud) > PAGES);
-            List<World.Snapshot> set = ofSet(cloud.snapshots(), "now");
+            List<World.Snapshot> set = ofSet(cloud.snapshots(), name);
             assertEquals(6, set.size());
             set.forEach(each -> assertEquals("true", each.tags().get("etcd-ops/maybe-empty")));
         }

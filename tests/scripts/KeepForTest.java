@@ -19,12 +19,11 @@ import support.RestoreFixture;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A snapshot set that an operator takes is new, or says that it is not, and survives pruning. */
+/** A snapshot set that an operator takes with --keep-for survives pruning. */
 class KeepForTest {
     private static final String TAG = "etcd-ops/keep-until";
     private static final World THREE = Worlds.named("three-masters");
@@ -112,21 +111,6 @@ class KeepForTest {
             Harness.Ran ran = tool(cloud).snapshotAll("--keep-for", duration);
             assertEquals(2, ran.code());
             assertTrue(ran.err().contains("from 1s to 36500d"), ran.err());
-        }
-    }
-
-    @Test
-    void a_reused_set_shows_its_age_and_a_warning_but_still_exits_0() {
-        try (Cloud cloud = Cloud.start(THREE, RestoreFixture.quick())) {
-            assertEquals(List.of(), tool(cloud).snapshotAll("--set", "old").warnings());
-            cloud.clock().advance(Duration.ofDays(40).plusHours(1));
-            Harness.Ran again = tool(cloud).snapshotAll("--set", "old").mustEnd("unchanged", 0);
-            assertEquals(List.of("SET_REUSED"), again.warnings());
-            String table = tool(cloud).snapshotAll("--set", "old", "-o", "table").out();
-            assertTrue(
-                    table.matches("(?s).*Snapshot set +old\nTaken [^\n]* 40 days ago\n.*"), table);
-            String line = tool(cloud).snapshotAll("--set", "old", "-o", "line").out();
-            assertTrue(line.contains("40 days ago"), line);
         }
     }
 }

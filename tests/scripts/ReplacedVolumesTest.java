@@ -126,7 +126,7 @@ class ReplacedVolumesTest {
                 TWO_ETCDS.plus(
                         Worlds.set(options.split(" ")[0], blank(TWO_ETCDS, ".*", 9), ago(1)));
         try (Cloud cloud = start(rolledBack)) {
-            run(cloud, "snapshot-all --set " + options);
+            run(cloud, "snapshot-all --set " + options).mustEnd("refused", 20);
             assertEquals(6, cloud.snapshots().size());
         }
     }
@@ -136,13 +136,12 @@ class ReplacedVolumesTest {
     void protecting_the_last_good_set_adds_no_snapshot_of_a_new_volume(String members) {
         World world = blank(TWO_ETCDS, members, 2).plus(sets(TWO_ETCDS, 3));
         try (Cloud cloud = start(world)) {
-            String line = "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE;
+            String line = "snapshot-all --protect h3 --keep-for 30d" + SetHistory.STORE;
             Harness.Ran check = run(cloud, "verify-snapshots" + SetHistory.STORE);
             Harness.Ran ran = run(cloud, members.equals("a") ? line : check.next().get(0));
             assertEquals(
                     List.of("restorable", "restorable"),
                     ran.mustEnd("done", 0).texts("sets", "verdict"));
-            assertTrue(ran.warnings().contains("SET_REUSED"), ran.shown());
             assertEquals(6, cloud.snapshots().size());
             for (World.Snapshot snapshot : cloud.snapshots()) {
                 assertEquals("2026-12-18T12:30:00Z", snapshot.tags().get("etcd-ops/keep-until"));
@@ -174,7 +173,7 @@ class ReplacedVolumesTest {
     void a_set_gets_no_snapshot_of_an_etcd_cluster_that_was_added_since() {
         World world = blank(SetHistory.WITH_CILIUM, "..etcd-cilium", 2).plus(sets(TWO_ETCDS, 3));
         try (Cloud cloud = start(world)) {
-            run(cloud, "snapshot-all --set h3 --keep-for 30d" + SetHistory.STORE)
+            run(cloud, "snapshot-all --protect h3 --keep-for 30d" + SetHistory.STORE)
                     .mustEnd("done", 0);
             Harness.Ran alone = run(cloud, "snapshot-all --set h3 --etcd cilium");
             assertEquals(
