@@ -55,7 +55,9 @@ class ReplacedVolumesTest {
     private static boolean isReset(World now, World before, int lastOld) {
         try (Cloud cloud = start(now.plus(sets(before, lastOld)).plus(sets(now, 0)))) {
             Harness.Ran ran = run(cloud, "verify-snapshots" + SetHistory.STORE);
-            return ran.mustEnd("fresh", 0).warnings().contains("CLUSTER_RESET");
+            boolean isReset = ran.errors().contains("CLUSTER_RESET");
+            assertEquals(isReset ? 20 : 0, ran.code(), ran.shown());
+            return isReset;
         }
     }
 
@@ -65,14 +67,33 @@ class ReplacedVolumesTest {
             textBlock =
                     """
             # Blank volumes | Hours ago | Alarm
-            .*              | 167       | true
-            .*              | 169       | false
+            .*              | 719       | true
+            .*              | 721       | false
             [ab].etcd-main  | 2         | true
             a.etcd-main     | 2         | false
             ..etcd-events   | 2         | false
             """)
-    void a_blank_quorum_is_a_danger_for_seven_days(String members, int hours, boolean isReset) {
+    void a_blank_quorum_fails_the_check_for_thirty_days(
+            String members, int hours, boolean isReset) {
         assertEquals(isReset, isReset(blank(TWO_ETCDS, members, hours), TWO_ETCDS, hours + 1));
+    }
+
+    @Test
+    void only_the_confirmation_in_the_hint_makes_the_check_pass() {
+        World now = blank(TWO_ETCDS, "..etcd-main", 2);
+        String check = "verify-snapshots" + SetHistory.STORE;
+        try (Cloud cloud = start(now.plus(sets(TWO_ETCDS, 3)).plus(sets(now, 0)))) {
+            Harness.Ran failed = run(cloud, check);
+            failed.next().forEach(line -> run(cloud, line).mustEnd("done", 0));
+            run(cloud, "snapshot-all" + SetHistory.STORE).mustEnd("done", 0);
+            run(cloud, check).mustEnd("stale", 20);
+
+            String hints = String.join("\n", failed.texts("problems", "hint"));
+            String confirm = hints.replaceFirst("(?s).*data that you want: ([^\n]*).*", "$1");
+            run(cloud, confirm).mustEnd("done", 0);
+
+            run(cloud, check).mustEnd("fresh", 0);
+        }
     }
 
     @Test

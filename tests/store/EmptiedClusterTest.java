@@ -169,18 +169,15 @@ class EmptiedClusterTest extends BackupFixture {
 
     @Test
     void an_earlier_backup_that_cannot_be_read_makes_the_result_unknown() {
-        String before = backUp("PT1H", "own", OWN).key();
+        backUp("PT1H", "own", OWN);
         takeSet("after", "PT30M", "empty", NEW, "/addon");
         backUp("PT10M", "empty", NEW);
-        cloud().policy(
-                        """
-                {"Version": "2012-10-17", "Statement": [
-                  {"Effect": "Allow", "Action": "*", "Resource": "*"},
-                  {"Effect": "Deny", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::*/%s"}]}
-                """
-                                .formatted(before));
+        String policy = verify("--inspect", "--iam-policy").out();
+        cloud().policy(policy.replace("*Z-*", ago("PT10M") + "-*"));
 
-        assertEquals(List.of("BACKUP_UNREAD"), verify("--inspect").mustEnd("unknown", 22).errors());
+        assertEquals(
+                List.of("BACKUP_UNREAD"),
+                verify("--inspect", "--etcd=main").mustEnd("unknown", 22).errors());
     }
 
     @ParameterizedTest
