@@ -35,7 +35,9 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
 
     void noteSkipped(String etcd) {
         ProblemCode code = ProblemCode.CLUSTER_GONE;
-        String what = etcd + " of " + cluster.name() + ": " + code.sentence();
+        String what =
+                "%s of %s has no volumes in this region, so its snapshot sets were skipped"
+                        .formatted(etcd, cluster.name());
         ops.report().add(Problem.note(code, cluster.name(), what, code.remedy()));
     }
 

@@ -68,7 +68,7 @@ class RefereeTest {
 
     @TestFactory
     Stream<DynamicTest> moto_does_what_is_declared_of_it() throws Exception {
-        moto = Moto.start();
+        moto = Moto.startUnchanged();
         RefereeEndpoint endpoint = RefereeEndpoint.local(moto.endpoint());
         return ALL.stream().map(rule -> bounded(rule.name(), () -> {
             // In moto states change at once, so no wait is needed. The names and types in its answers are not checked.

@@ -46,6 +46,15 @@ public final class Moto implements AutoCloseable {
 
     /** Where moto is not installed the test is skipped, and named as skipped. */
     public static Moto start() throws IOException, InterruptedException {
+        return start(Map.of("PYTHONPATH", Checkout.root().resolve("tests/support/moto").toString(), "PYTHONDONTWRITEBYTECODE", "1"));
+    }
+
+    /** Without our stub for DescribeVolumeStatus. */
+    public static Moto startUnchanged() throws IOException, InterruptedException {
+        return start(Map.of());
+    }
+
+    private static Moto start(Map<String, String> variables) throws IOException, InterruptedException {
         boolean installed = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(folder -> new File(folder, "moto_server").canExecute());
         assumeTrue(installed, "moto_server is not installed: pip install 'moto[ec2,s3,server]'");
@@ -57,6 +66,7 @@ public final class Moto implements AutoCloseable {
                     .redirectErrorStream(true).redirectOutput(log.toFile());
             Hermetic.isolate(builder.environment());
             builder.environment().put("MOTO_EC2_LOAD_DEFAULT_AMIS", "false");
+            builder.environment().putAll(variables);
             Process server = builder.start();
             for (int attempt = 0; attempt < 300 && server.isAlive(); attempt++) {
                 Matcher listening = LISTENING.matcher(Files.readString(log, StandardCharsets.ISO_8859_1));
