@@ -56,7 +56,16 @@ record ProblemSelection(Report report, boolean isVerbose, boolean isShort) {
         report.danger().ifPresent(problems::remove);
         problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
         problems.removeIf(problem -> !isVerbose && isSaidElsewhere(problem));
+        problems.removeIf(problem -> !isVerbose && isRoutine(problem));
         return problems;
+    }
+
+    /** A step that restores names its recovery point, and says if an S3 backup is newer. */
+    private boolean isRoutine(Problem problem) {
+        if (problem.is(ProblemCode.NEWEST_WAY_BACK)) {
+            return report.recovery().steps().stream().anyMatch(step -> !step.recovery().isEmpty());
+        }
+        return problem.is(ProblemCode.BACKUPS) && problem.severity() == Problem.Severity.NOTE;
     }
 
     private boolean isSaidElsewhere(Problem problem) {
@@ -94,9 +103,7 @@ record ProblemSelection(Report report, boolean isVerbose, boolean isShort) {
             return report.outcome() == Outcome.REFUSED;
         }
         boolean isOfManyClusters = report.clusters().size() > 1;
-        boolean isRoutine = problem.is(ProblemCode.BACKUPS);
-        boolean isGeneral =
-                isOfManyClusters || isRoutine || isShort && problem.resource().isEmpty();
+        boolean isGeneral = isOfManyClusters || isShort && problem.resource().isEmpty();
         return isGeneral && problem.severity() == Problem.Severity.NOTE;
     }
 

@@ -90,7 +90,8 @@ class CheckScreensTest {
 
             String screen = harness.verify("-o", "table", STORE).out();
 
-            assertFalse(screen.contains("list-backups"), screen);
+            assertFalse(screen.contains("Details"), screen);
+            assertTrue(screen.lines().count() <= 24, screen);
             assertTrue(harness.verify("-o", "table", "-v", STORE).out().contains("list-backups"));
         }
     }
