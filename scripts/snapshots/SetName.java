@@ -31,10 +31,11 @@ import java.util.Optional;
  */
 final class SetName {
     /**
-     * The default --timeout, and an hour to paste the next command. A schedule's last retry starts
-     * within 90 minutes: Scheduler tries for 50, and Lambda then runs the function three times.
+     * An hourly schedule's check accepts a set of this age as current. It leaves two hours after
+     * the default --timeout. A schedule's last retry starts within 90 minutes: Scheduler tries for
+     * 50, and Lambda then runs the function three times.
      */
-    private static final Duration RETRY_PERIOD = Duration.ofHours(2);
+    private static final Duration RETRY_PERIOD = Duration.ofHours(3);
 
     private final Context ops;
     private final SnapshotRun.Request request;

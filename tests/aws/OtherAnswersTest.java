@@ -112,7 +112,7 @@ class OtherAnswersTest {
     @EnumSource(names = {"UNLOCKED_ID_REJECTED", "UNLOCKED_ID_LISTED", "PAGE_BEFORE_FILTERS"})
     void pruning_deletes_unlocked_sets_and_keeps_a_locked_one(OtherAnswer answer) {
         try (Cloud cloud = start(Worlds.named("fleet-1x4"), answer)) {
-            run(cloud, "snapshot-all --set daily-3 --lock 7");
+            run(cloud, "snapshot-all --protect daily-3 --lock 7");
             assertEquals(6, calls(cloud, "LockSnapshot"));
             run(cloud, "prune-snapshots --keep-last 2 --yes").mustEnd("done", 0);
             assertEquals(

@@ -135,7 +135,7 @@ class TrialRunbookTest {
         RunbookTest.mustHaveTools(TRIAL);
         Settings usual = RestoreFixture.quick().emptyPages(false);
         try (Cloud cloud = Cloud.start(NEIGHBOUR, answer == null ? usual : usual.answer(answer))) {
-            List<String> output = paste(cloud, "TRIAL=s1\n" + block("start-time")).lines().toList();
+            List<String> output = paste(cloud, "SET=s1\n" + block("start-time")).lines().toList();
             assertEquals(found, output.get(0));
             assertEquals(isFilteredFirst, output.get(1).equals("null"), output.get(1));
         }

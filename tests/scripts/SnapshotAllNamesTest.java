@@ -51,9 +51,9 @@ class SnapshotAllNamesTest {
     @ParameterizedTest
     @CsvSource({"main/a, ''", "events/., --etcd events"})
     void an_old_incomplete_set_gets_no_snapshot(String missing, String options) {
-        World world = TWO_ETCDS.plus(SetHistory.without(missing, sets(TWO_ETCDS, 3)));
+        World world = TWO_ETCDS.plus(SetHistory.without(missing, sets(TWO_ETCDS, 4)));
         try (Cloud cloud = start(world)) {
-            mustBeRefused(cloud, run(cloud, ("snapshot-all --set h3 " + options).strip()), "h3");
+            mustBeRefused(cloud, run(cloud, ("snapshot-all --set h4 " + options).strip()), "h4");
         }
     }
 
@@ -61,16 +61,16 @@ class SnapshotAllNamesTest {
     void the_old_set_of_one_cluster_keeps_the_others_from_getting_its_name() {
         World fleet = Worlds.fleet(3);
         String last =
-                Stream.of(sets(fleet, 3))
+                Stream.of(sets(fleet, 4))
                         .map(snapshot -> snapshot.tags().get("etcd-ops/cluster"))
                         .max(String::compareTo)
                         .orElseThrow();
         World.Snapshot[] old =
-                Stream.of(sets(fleet, 3))
+                Stream.of(sets(fleet, 4))
                         .filter(snapshot -> last.equals(snapshot.tags().get("etcd-ops/cluster")))
                         .toArray(World.Snapshot[]::new);
         try (Cloud cloud = start(fleet.plus(old))) {
-            mustBeRefused(cloud, Harness.in(cloud).snapshotAll("--set", "h3"), "h3");
+            mustBeRefused(cloud, Harness.in(cloud).snapshotAll("--set", "h4"), "h4");
         }
     }
 
@@ -117,12 +117,12 @@ class SnapshotAllNamesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "before-upgrade, 119, done, 0, 6",
-        "before-upgrade, 121, refused, 20, 4",
+        "before-upgrade, 179, done, 0, 6",
+        "before-upgrade, 181, refused, 20, 4",
         "2026-11-18T12:30:00Z, 90, done, 0, 6",
-        "2026-11-18T12:30:00Z, 121, refused, 20, 4"
+        "2026-11-18T12:30:00Z, 181, refused, 20, 4"
     })
-    void a_run_can_be_retried_for_two_hours(
+    void a_run_can_be_retried_for_three_hours(
             String set, int minutes, String outcome, int code, int snapshots) {
         try (Cloud cloud = start(TWO_ETCDS)) {
             cloud.fault(Fault.next("CreateSnapshots", Fault.Kind.DENIED));
@@ -135,9 +135,9 @@ class SnapshotAllNamesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1h, true", "3h, false"})
+    @CsvSource({"1h, true", "4h, false"})
     void a_run_that_timed_out_prints_no_name_that_it_would_refuse(String timeout, boolean names) {
-        var slow = RestoreFixture.quick().snapshotTakes(Duration.ofHours(4));
+        var slow = RestoreFixture.quick().snapshotTakes(Duration.ofHours(5));
         try (Cloud cloud = Cloud.start(TWO_ETCDS, slow.clock(PracticeClock.manual(ago(0))))) {
             Harness.Ran ran = run(cloud, "snapshot-all --timeout " + timeout);
             String next = ran.mustEnd("partial", 21).next().get(1);
