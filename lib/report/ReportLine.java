@@ -39,7 +39,7 @@ public final class ReportLine {
             report.qualifier().ifPresent(words -> line.append("; ").append(words));
         }
         report.problems().stream()
-                .filter(problem -> problem.is(ProblemCode.SET_REUSED))
+                .filter(problem -> problem.is(ProblemCode.SET_REUSED) && !problem.isError())
                 .findFirst()
                 .ifPresent(reused -> line.append("; ").append(reused.summary()));
         List<String> dangers =
