@@ -180,10 +180,17 @@ public final class LocalCluster implements AutoCloseable {
         return started.get(member).etcd.isRunning();
     }
 
+    /**
+     * Why etcd has given up.
+     *
+     * @throws RunningEtcd.Starved if it has not, because a slow machine looks the same
+     */
     public String whyUnresponsive(Member member) throws IOException {
-        return isRunning(member)
-                ? "did not respond within " + timeout().toSeconds() + " s"
-                : started.get(member).etcd.why();
+        if (isRunning(member)) {
+            throw new RunningEtcd.Starved(
+                    "the local etcd did not respond within " + timeout().toSeconds() + " s");
+        }
+        return started.get(member).etcd.why();
     }
 
     /** Afterwards its database has everything that it has applied. */

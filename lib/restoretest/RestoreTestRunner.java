@@ -208,15 +208,14 @@ public final class RestoreTestRunner {
     }
 
     private String whyNoLeader(LocalCluster started, List<LocalMember> quorum) throws IOException {
+        LocalMember cause = quorum.get(0);
         for (LocalMember member : quorum) {
             if (!started.isRunning(member.process())) {
-                return label(member) + ": " + started.whyUnresponsive(member.process());
+                cause = member;
+                break;
             }
         }
-        return "no leader was elected: "
-                + names(quorum)
-                + " "
-                + started.whyUnresponsive(quorum.get(0).process());
+        return label(cause) + ": " + started.whyUnresponsive(cause.process());
     }
 
     /** The distinct hashes of the members' data. Records the members that do not respond. */
