@@ -267,8 +267,11 @@ public final class Clusters {
         }
         SortedSet<String> clusters = new TreeSet<>();
         for (Instance node : facts.instances().values()) {
-            if (node.isRunning() && hasRole(node.tags()) && !holders.contains(node.id())) {
-                clusters.add(node.tags().getOrDefault(LiveTags.KUBERNETES_CLUSTER, ""));
+            String cluster = node.tags().getOrDefault(LiveTags.KUBERNETES_CLUSTER, "");
+            // Other installers use the same role and cluster tags, and keep etcd on the node's own disk.
+            boolean isOfKops = ControlPlane.isByKops(node, cluster) || !records(cluster).isEmpty();
+            if (node.isRunning() && hasRole(node.tags()) && isOfKops && !holders.contains(node.id())) {
+                clusters.add(cluster);
             }
         }
         clusters.removeIf(cluster -> cluster.isBlank() || names.contains(Characters.trimmed(cluster)));

@@ -37,6 +37,12 @@ final class ControlPlane {
         this.running = facts.runningNodes(cluster);
     }
 
+    /** Whether the node has an instance group. Early versions of kops put that only in its Name. */
+    static boolean isByKops(Instance node, String cluster) {
+        return node.tags().containsKey(GROUP)
+                || node.tags().getOrDefault(LiveTags.NAME, "").endsWith(".masters." + cluster);
+    }
+
     /** Whether a node holds the volume, running or not. */
     boolean holds(Volume volume) {
         return holderOf(volume).isPresent();
