@@ -37,8 +37,6 @@ public final class BlankSuspects {
     /** Volumes that have lost their tags. Nodes may still use them. */
     private final List<Volume> untagged;
 
-    private final Instant lastSeen;
-
     /** When the oldest volume of a removed member was created. The etcd cluster is no younger. */
     private final Instant oldestRemoved;
 
@@ -48,7 +46,6 @@ public final class BlankSuspects {
     BlankSuspects(Origins origins) {
         this.origins = origins;
         untagged = origins.ledger().untagged(origins.etcd());
-        lastSeen = origins.ledger().clusters().lastSeen();
         oldestRemoved = oldestOfRemovedMembers(origins.ledger(), origins.etcd());
         origins.all().forEach(origin -> suspicions.put(origin.member(), examine(origin)));
     }
@@ -87,16 +84,16 @@ public final class BlankSuspects {
         boolean hadVolume =
                 formerMembers.contains(origin.member())
                         || hadVolumeBefore(origin, origin.createdAt());
-        if (hadVolume || followsRestoreOfSibling(origin)) {
+        if (hadVolume) {
             return Suspicion.REPLACEMENT;
         }
-        if (hasRunForLong(origin)) {
+        if (hasSettled(origin)) {
             return Suspicion.NONE;
         }
         if (!formerMembers.isEmpty()) {
             return Suspicion.NEW_MEMBER;
         }
-        if (wasCreatedWithReplacement(origin)) {
+        if (wasCreatedWithReplacement(origin) || followsRestoreOfSibling(origin)) {
             return Suspicion.REPLACEMENT;
         }
         return wasCreatedLate(origin) ? Suspicion.CREATED_LATE : Suspicion.NONE;
@@ -134,15 +131,31 @@ public final class BlankSuspects {
         return false;
     }
 
+    /** Whether it may stand in for a volume that a recent restore has left out. */
     private boolean followsRestoreOfSibling(Origin origin) {
+        Instant recently = origin.createdAt().minus(SnapshotRecord.SETTLED);
         return origins.all().stream()
-                .anyMatch(s -> !s.wasCreatedEmpty() && s.createdAt().isBefore(origin.createdAt()));
+                .filter(sibling -> !sibling.wasCreatedEmpty())
+                .map(Origin::createdAt)
+                .anyMatch(at -> at.isAfter(recently) && at.isBefore(origin.createdAt()));
     }
 
-    /** Whether a node has run on the volume for so long that a lost quorum would be known. */
-    private boolean hasRunForLong(Origin origin) {
-        return origin.isRunning()
-                && origin.createdAt().plus(SnapshotRecord.SETTLED).isBefore(lastSeen);
+    /**
+     * Whether a quorum has had a week to fill the volume. There was none if too many members lost
+     * their volumes at once.
+     */
+    private boolean hasSettled(Origin origin) {
+        long replaced =
+                origins.all().stream()
+                        .filter(other -> isOfSameRun(origin, other) && other.isYoungerThanMember())
+                        .count();
+        return replaced * 2 < origins.ledger().members(origins.etcd()).names().size()
+                && VolumeUse.hasSettled(origins.facts(), origin.createdAt());
+    }
+
+    private static boolean isOfSameRun(Origin origin, Origin other) {
+        Duration between = Duration.between(origin.createdAt(), other.createdAt()).abs();
+        return other.wasCreatedEmpty() && between.compareTo(ONE_RUN) < 0;
     }
 
     /**
@@ -151,10 +164,8 @@ public final class BlankSuspects {
      */
     private boolean wasCreatedWithReplacement(Origin origin) {
         for (Origin other : origins.all()) {
-            Duration between = Duration.between(origin.createdAt(), other.createdAt()).abs();
-            boolean isOfSameRun = other.wasCreatedEmpty() && between.compareTo(ONE_RUN) < 0;
             Instant began = Collections.min(List.of(origin.createdAt(), other.createdAt()));
-            if (isOfSameRun && hadVolumeBefore(other, began)) {
+            if (isOfSameRun(origin, other) && hadVolumeBefore(other, began)) {
                 return true;
             }
         }

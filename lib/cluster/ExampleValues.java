@@ -119,7 +119,7 @@ final class ExampleValues {
     /** Such a snapshot only repeats the tags that the volume was given. */
     private boolean isOfVolumeByHand(Snapshot snapshot) {
         return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> !confirmsNames(source) && !facts.hasSettled(source))
+                .filter(source -> !confirmsNames(source))
                 .isPresent();
     }
 

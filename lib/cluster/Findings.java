@@ -2,6 +2,7 @@ package cluster;
 
 import java.util.Optional;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -178,12 +179,25 @@ public final class Findings {
         String who = etcd.etcd() + " of " + etcd.cluster();
         if (etcd.anew() == Anew.UNTOLD) {
             problems.add(Problem.warning(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": an S3 restore may have filled these volumes. "
-                    + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case"));
+                    + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case",
+                    ProblemCode.MADE_ANEW.remedy() + howToConfirm(etcd)));
         } else if (etcd.anew() == Anew.SERVED) {
             problems.add(new Problem(ProblemCode.MADE_ANEW.word(), Severity.NOTE, etcd.etcd(), who + ": these volumes were created "
                     + "empty, but a backup shows that etcd was up on them at " + facts.served().get(etcd.etcd()),
                     "confirm that your data is there: kubectl get namespaces"));
         }
+    }
+
+    /** Without a backup that shows a quorum, only the operator can say that the volumes were filled. */
+    private String howToConfirm(EtcdCluster etcd) {
+        List<String> ids = new ArrayList<>();
+        for (Volume volume : etcd.volumes()) {
+            facts.snapshotsOf(volume.id()).stream()
+                    .filter(snapshot -> SnapshotRecord.isMaybeEmpty(snapshot) && SnapshotRecord.isLateOnNode(snapshot, volume))
+                    .max(Comparator.comparing(Snapshot::startAt)).ifPresent(newest -> ids.add(newest.id()));
+        }
+        return ids.isEmpty() ? "" : ". If they have your data, record that: aws ec2 delete-tags --resources " + String.join(" ", ids)
+                + " --tags Key=" + OwnTags.MAYBE_EMPTY;
     }
 
     private void oddities(EtcdCluster etcd) {

@@ -5,6 +5,7 @@ import cluster.EtcdCluster.Member;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +38,10 @@ public final class NewerData {
             etcd.claimsNotRetired().forEach(found::checkLaterCopies);
             etcd.claimsNotRetired().forEach(found::checkOutvotedMembers);
             etcd.claimsNotRetired().forEach(found::checkStrippedSource);
-            UnusedSnapshot.of(etcd, facts).ifPresent(found::checkUnusedSnapshot);
             found.checkVolumesWithNodeTags(checked);
+            found.warnings.removeIf(found::wasPassedOver);
         }
+        UnusedSnapshot.of(etcd, facts).ifPresent(found::checkUnusedSnapshot);
         boolean isHealthyAndRunning = etcd.isAtHome(facts);
         if (!isHealthyAndRunning) {
             if (!facts.contents().isEmpty()) {
@@ -48,6 +50,19 @@ public final class NewerData {
             found.checkBothSidesOfRestore();
         }
         return found.warnings;
+    }
+
+    /**
+     * Whether a quorum has started without that volume or snapshot before. The next start then
+     * loses nothing more, so stopping the nodes is no reason to warn.
+     */
+    private boolean wasPassedOver(Problem warning) {
+        List<Instant> times = new ArrayList<>();
+        etcd.volumes().forEach(volume -> times.add(volume.createdAt()));
+        facts.volume(warning.resource()).ifPresent(volume -> times.add(volume.createdAt()));
+        Optional.ofNullable(facts.snapshots().get(warning.resource()))
+                .ifPresent(snapshot -> times.add(snapshot.startAt()));
+        return VolumeUse.wasQuorumOnNodesAfter(facts, etcd, Collections.max(times));
     }
 
     /**
@@ -63,7 +78,8 @@ public final class NewerData {
         String because = "the snapshot is from a lost volume";
         facts.snapshots().values().stream()
                 .filter(snapshot -> isOfSuccessor(snapshot, claim))
-                .max(Comparator.comparing(Snapshot::startAt))
+                .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id))
+                .filter(newest -> !newest.tags().containsKey(OwnTags.GIVEN_UP))
                 .ifPresent(newest -> warn(newest.id(), because, claim));
     }
 
@@ -93,7 +109,9 @@ public final class NewerData {
                         .flatMap(facts::volume)
                         .filter(volume -> volume.isReadable() && !EtcdTag.isOn(volume))
                         .filter(volume -> !Trace.of(volume).isOfRestore());
-        if (old.isPresent() && Trace.of(copy.volume()).isRestoredByHand()) {
+        if (old.isPresent()
+                && Trace.of(copy.volume()).isRestoredByHand()
+                && !new StrippedVolumes(Ledger.of(facts, etcd.cluster())).isLeftBehind(old.get())) {
             warnings.add(
                     Problem.warning(
                             ProblemCode.NEWEST_SET,
@@ -101,12 +119,26 @@ public final class NewerData {
                             etcd.describe(copy.member())
                                     + ": this old volume may have later writes than the one that"
                                     + " was restored from its snapshot",
-                            "to keep those writes, run snapshot-all and then fix-tags --inspect"));
+                            "to keep those writes, run snapshot-all and then fix-tags --inspect. To give"
+                                    + " them up, start the nodes and then run snapshot-all"));
         }
     }
 
     private void checkUnusedSnapshot(UnusedSnapshot unused) {
-        warn(unused.snapshot().id(), "the snapshot is from a lost volume", unused.newestUsed());
+        if (unused.wasSkippedByPlan()) {
+            return;
+        }
+        String id = unused.snapshot().id();
+        warnings.removeIf(warning -> warning.resource().equals(id));
+        String summary = summary("the snapshot is from a lost volume", unused.newestUsed());
+        if (hasSettledWithout(unused)) {
+            warnings.add(Problem.note(ProblemCode.NEWEST_SET, id, summary, ""));
+            return;
+        }
+        String hint =
+                "check its data: inspect-snapshot %s. If you do not need those writes, give them up: %s"
+                        .formatted(id, unused.howToGiveUp());
+        warnings.add(Problem.warning(ProblemCode.NEWEST_SET, id, summary, hint));
         for (Volume volume : facts.volumes()) {
             boolean isRestored = volume.snapshot().equals(unused.snapshot().id());
             boolean namesCluster = Clusters.evidence(volume).contains(etcd.cluster());
@@ -115,6 +147,17 @@ public final class NewerData {
                 warn(volume.id(), because, unused.newestUsed());
             }
         }
+    }
+
+    /** After a week of new writes, going back to the snapshot would lose more than it has. */
+    private boolean hasSettledWithout(UnusedSnapshot unused) {
+        Instant since = unused.unusedSince();
+        boolean isRestored = unused.newestUsed().volume().createdAt().equals(since);
+        boolean hasRun =
+                isRestored
+                        ? VolumeUse.hasQuorumRun(facts, etcd.etcd(), etcd.volumes(), etcd.quorum())
+                        : VolumeUse.wasQuorumOnNodesAfter(facts, etcd, since);
+        return hasRun && VolumeUse.hasSettled(facts, since);
     }
 
     /** A lost volume may have several copies, and the tagged one need not be the latest. */
@@ -244,18 +287,20 @@ public final class NewerData {
     }
 
     private void warn(String resource, String because, Claim older) {
-        String who = etcd.etcd() + "/" + older.member() + " of " + etcd.cluster();
         String named = resource.startsWith("snap-") ? " " + resource : "";
         warnings.add(
                 Problem.warning(
                         ProblemCode.NEWEST_SET,
                         resource,
-                        who
-                                + ": "
-                                + because
-                                + ", and may hold newer data than "
-                                + older.volume().id(),
+                        summary(because, older),
                         "before starting a node, compare snapshots of both: inspect-snapshot"
-                                + named));
+                                + named
+                                + ". If you do not need that data, start the nodes and then run"
+                                + " snapshot-all"));
+    }
+
+    private String summary(String because, Claim older) {
+        return "%s: %s, and may hold newer data than %s"
+                .formatted(etcd.describe(older.member()), because, older.volume().id());
     }
 }

@@ -33,6 +33,16 @@ record Origin(
         return (wasCreatedEmpty() || hasOlderSource) && createdAt().isBefore(time);
     }
 
+    /** Whether its member had a volume of another etcd cluster before, and so was not added. */
+    boolean isYoungerThanMember() {
+        return memberSince.isBefore(createdAt().minus(BlankSuspects.ONE_RUN));
+    }
+
+    /** Whether a snapshot set shows that a quorum has filled this volume. */
+    boolean wasSavedWithData() {
+        return memberSnapshots.stream().anyMatch(s -> VolumeUse.showsData(s, volume));
+    }
+
     /** Whether a snapshot of this volume shows that etcd has used it. */
     boolean hasSnapshotInUse() {
         return memberSnapshots.stream().anyMatch(s -> SnapshotRecord.showsUse(s, volume));

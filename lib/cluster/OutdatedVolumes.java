@@ -38,7 +38,7 @@ record OutdatedVolumes(Origins origins, int quorum) {
         if (!origin.wasCreatedEmpty()) {
             Instant restored = origin.source().map(Snapshot::startAt).orElse(origin.createdAt());
             // A stopped node has run on its volume, which has all that it acknowledged.
-            boolean wasUsed = origin.hasSnapshotInUse() || volume.attachedTo().isPresent();
+            boolean wasUsed = !volume.isFree() || VolumeUse.hasRun(origins.facts(), volume);
             return wasUsed ? Optional.empty() : Optional.of(restored);
         }
         return snapshotsOfSuccessors(origin).stream()

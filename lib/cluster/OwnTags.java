@@ -34,6 +34,8 @@ public final class OwnTags {
     public static final String AT_REST = PREFIX + "at-rest";
     /** On a snapshot: the time before which prune-snapshots does not delete its snapshot set. */
     public static final String KEEP_UNTIL = PREFIX + "keep-until";
+    /** On a snapshot: the operator does not want its writes, although no volume has them. */
+    public static final String GIVEN_UP = PREFIX + "given-up";
 
     /** Of a volume that was made by a restore: one of the three below. */
     public static final String STATE = PREFIX + "state";

@@ -63,8 +63,7 @@ record Removals(Ledger ledger, String etcd) {
      * instance group (v1.36.2, pkg/apis/kops/validation/instancegroup.go).
      */
     boolean isTooShort(Volume volume, List<String> list) {
-        boolean mayBeTyped =
-                !ledger.typedTags().isByKops(volume) && !ledger.facts().hasSettled(volume);
+        boolean mayBeTyped = !ledger.typedTags().isByKops(volume);
         return mayBeTyped && list.size() < fewestMembers() && !isConfirmed(volume, list);
     }
 

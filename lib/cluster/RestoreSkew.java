@@ -13,11 +13,13 @@ import java.util.Optional;
  */
 record RestoreSkew(Origins origins, int quorum) {
     /**
-     * Whether no node holds the restored volume yet, and it is of another snapshot set or outside
-     * the newest quorum.
+     * Whether no node has used the restored volume yet, and it is of another snapshot set or
+     * outside the newest quorum.
      */
     boolean mustWaitForNewerVolumes(Origin origin) {
-        if (origin.source().isEmpty() || origin.volume().attachedTo().isPresent()) {
+        boolean hasStarted =
+                !origin.volume().isFree() || VolumeUse.hasRun(origins.facts(), origin.volume());
+        if (origin.source().isEmpty() || hasStarted) {
             return false;
         }
         List<Origin> restored = new ArrayList<>(origins.all());

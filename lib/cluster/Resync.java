@@ -50,17 +50,23 @@ record Resync(Origins origins, BlankSuspects blanks, int quorum) {
     }
 
     private boolean hasRejoined(Origin suspect, Set<String> running, Set<String> empty) {
+        // A snapshot set that shows the member filled also holds while nodes are replaced.
+        boolean wasFilled =
+                suspect.wasSavedWithData() && !origins.facts().isBlank(suspect.volume().id());
         int withData = 0;
         for (Origin sibling : origins.all()) {
             boolean runsWithData =
-                    running.contains(sibling.member()) && !empty.contains(sibling.member());
+                    (wasFilled || running.contains(sibling.member()))
+                            && !empty.contains(sibling.member());
             if (runsWithData || ranOnFormerVolumeAfter(sibling, suspect.createdAt())) {
                 withData++;
             }
         }
         // A node may run the member on another volume, and then nobody fills this one.
         boolean runsOnThisVolume = suspect.isRunning() && running.contains(suspect.member());
-        return runsOnThisVolume && withData >= quorum && !isBlockedByAnotherEmptyMember(suspect);
+        return (wasFilled || runsOnThisVolume)
+                && withData >= quorum
+                && !isBlockedByAnotherEmptyMember(suspect);
     }
 
     /**
@@ -95,11 +101,9 @@ record Resync(Origins origins, BlankSuspects blanks, int quorum) {
     /** Whether a node has attached a volume that was created empty for an existing member. */
     private boolean isBackWithEmptyVolume(Origin origin) {
         Suspicion suspicion = blanks.suspicion(origin);
-        boolean isMemberOlder =
-                origin.memberSince().isBefore(origin.createdAt().minus(BlankSuspects.ONE_RUN));
         boolean isReplacement =
                 suspicion == Suspicion.REPLACEMENT
-                        || suspicion == Suspicion.CREATED_LATE && isMemberOlder;
+                        || suspicion == Suspicion.CREATED_LATE && origin.isYoungerThanMember();
         boolean isAttached = origin.isRunning() && origin.volume().attachedAt().isPresent();
         return isAttached && isReplacement;
     }

@@ -118,6 +118,11 @@ public record SnapshotRecord(
 
     /** Whether the snapshot shows that the volume is in use, since it was taken so long after the volume was made. */
     public static boolean showsUse(Snapshot snapshot, Volume volume) {
+        return isLateOnNode(snapshot, volume) && !isMaybeEmpty(snapshot);
+    }
+
+    /** The same, even if snapshot-all took the volume for empty. */
+    static boolean isLateOnNode(Snapshot snapshot, Volume volume) {
         return sourceVolume(snapshot).equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume)
                 && snapshot.startAt().isAfter(volume.createdAt().plus(SETTLED));
     }

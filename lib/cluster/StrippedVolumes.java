@@ -38,8 +38,8 @@ public record StrippedVolumes(Ledger ledger) {
     }
 
     /**
-     * Whether a quorum is running on restored volumes. The old volume has entries that those lack,
-     * so it can no longer join them.
+     * Whether a quorum has run on restored volumes. The old volume has entries that those lack, so
+     * it can no longer join them.
      */
     boolean isLeftBehind(Volume old) {
         Optional<Volume> replacement = replacementOf(old);
@@ -47,12 +47,12 @@ public record StrippedVolumes(Ledger ledger) {
             return false;
         }
         String etcd = Trace.of(replacement.get()).of().etcd();
-        long restored =
+        List<Volume> restored =
                 ledger.tagged(etcd).stream()
-                        .filter(ledger::isHeldByNode)
                         .filter(volume -> isRestoredSince(volume, replacement.get()))
-                        .count();
-        return restored > ledger.members(etcd).names().size() / 2;
+                        .toList();
+        int quorum = ledger.members(etcd).names().size() / 2 + 1;
+        return VolumeUse.hasQuorumRun(ledger.facts(), etcd, restored, quorum);
     }
 
     /** A volume that is older than the replacement's data has survived. */

@@ -3,6 +3,7 @@ package cluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Reason.Code;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,28 +12,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest snapshot of a lost volume, if all members were restored by hand from earlier ones.
- * Their quorum would lack the writes in between.
+ * The newest snapshot of a lost volume, if no remaining volume has its writes. That is so if the
+ * members were restored from earlier snapshots, or went back to the volumes that they had before.
  *
- * @param newestUsed the restored volume that has the latest data
+ * @param newestUsed the remaining volume that has the latest data
  */
 public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
+    /** Empty also if the operator has given that snapshot up, and with it all earlier ones. */
     public static Optional<UnusedSnapshot> of(EtcdCluster etcd, Facts facts) {
         List<Claim> usable = new ArrayList<>(etcd.claimsNotRetired());
         usable.removeIf(claim -> !mayStartWithData(claim, etcd, facts));
-        boolean areAllByHand = usable.stream().allMatch(claim -> isByHand(claim.volume(), facts));
-        if (usable.isEmpty() || !areAllByHand) {
+        if (usable.isEmpty() || usable.stream().anyMatch(c -> hidesItsAge(c.volume(), facts))) {
             return Optional.empty();
         }
         // One in the wrong zone may start too, if no node shows where its member belongs.
         Comparator<Claim> byZone = Comparator.comparing(claim -> !claim.has(Code.WRONG_ZONE));
-        Claim newest = Collections.max(usable, byZone.thenComparing(c -> dataTime(c, facts)));
-        return facts.snapshots().values().stream()
-                .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest, facts)))
-                .filter(snapshot -> facts.isGone(SnapshotRecord.sourceVolume(snapshot)))
-                .filter(snapshot -> isOfAnyMember(snapshot, etcd, facts))
-                .max(Comparator.comparing(Snapshot::startAt))
-                .map(later -> new UnusedSnapshot(later, newest));
+        Claim newest =
+                Collections.max(
+                        usable,
+                        byZone.thenComparing(claim -> !claim.volume().snapshot().isEmpty())
+                                .thenComparing(claim -> dataTime(claim, facts)));
+        List<Snapshot> ofLost =
+                facts.snapshots().values().stream()
+                        .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest, facts)))
+                        .filter(snapshot -> isOfLostVolume(snapshot, usable, etcd, facts))
+                        .toList();
+        return ofLost.stream()
+                .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id))
+                .filter(last -> !last.tags().containsKey(OwnTags.GIVEN_UP))
+                .filter(last -> !isIncluded(last, usable, ofLost, etcd, facts))
+                .map(last -> new UnusedSnapshot(last, newest));
     }
 
     private static boolean mayStartWithData(Claim claim, EtcdCluster etcd, Facts facts) {
@@ -45,20 +54,99 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                         .isPresent();
         boolean isBlankByHand = claim.lacksMemberTag(etcd.etcd()) && volume.snapshot().isEmpty();
         boolean isBlank = claim.has(Code.BLANK_SUSPECT) || isBlankByHand;
-        return !isOfOther && !isBlank;
+        return !isOfOther && !isBlank && !claim.has(Code.LEFT_OVER) && !volume.isInError();
     }
 
-    /** The snapshot must still exist, because only it shows how old the data is. */
-    private static boolean isByHand(Volume volume, Facts facts) {
-        return Trace.of(volume).isRestoredByHand() && facts.originOf(volume).isPresent();
+    /** Only the snapshot from which a volume was restored shows how old its data is. */
+    private static boolean hidesItsAge(Volume volume, Facts facts) {
+        return !volume.snapshot().isEmpty() && facts.originOf(volume).isEmpty();
     }
 
-    private static Instant dataTime(Claim restored, Facts facts) {
-        return facts.beganWith(restored.volume()).orElseThrow();
+    private static Instant dataTime(Claim claim, Facts facts) {
+        return facts.beganWith(claim.volume()).orElse(claim.volume().createdAt());
     }
 
-    private static boolean isOfAnyMember(Snapshot snapshot, EtcdCluster etcd, Facts facts) {
-        return etcd.membersExpected().stream()
-                .anyMatch(name -> SnapshotSource.isOfMember(snapshot, etcd, name, facts));
+    /** A snapshot without tags is known by a volume that was restored from an earlier one. */
+    private static boolean isOfLostVolume(
+            Snapshot snapshot, List<Claim> usable, EtcdCluster etcd, Facts facts) {
+        if (snapshot.isFailed() || SnapshotRecord.hidesItsAge(snapshot)) {
+            return false;
+        }
+        boolean isOfEtcd =
+                usable.stream().anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts))
+                        || etcd.membersExpected().stream()
+                                .anyMatch(
+                                        name ->
+                                                SnapshotSource.isOfMember(
+                                                        snapshot, etcd, name, facts));
+        return isOfEtcd && facts.isGone(SnapshotRecord.sourceVolume(snapshot));
+    }
+
+    private static boolean isRestoredFromSource(Claim claim, Snapshot snapshot, Facts facts) {
+        return facts.sourceOf(claim.volume())
+                .equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
+    }
+
+    /** Whether a remaining volume was in use alongside the lost one, and so got its writes. */
+    private static boolean isIncluded(
+            Snapshot last,
+            List<Claim> usable,
+            List<Snapshot> ofLost,
+            EtcdCluster etcd,
+            Facts facts) {
+        // A lost volume may have been snapshotted again after it was replaced.
+        Instant inUseAt =
+                usable.stream()
+                        .filter(claim -> isRestoredFromSource(claim, last, facts))
+                        .map(claim -> dataTime(claim, facts))
+                        .findFirst()
+                        .orElse(last.startAt());
+        for (Claim claim : usable) {
+            Volume volume = claim.volume();
+            boolean hasRun = volume.snapshot().isEmpty() || VolumeUse.hasRun(facts, volume);
+            if (!volume.createdAt().isAfter(inUseAt)
+                    && hasRun
+                    && !wasSetAside(claim, last, ofLost, etcd, facts)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether its member was snapshotted on another volume then, and not on this one. */
+    private static boolean wasSetAside(
+            Claim claim, Snapshot last, List<Snapshot> ofLost, EtcdCluster etcd, Facts facts) {
+        Volume volume = claim.volume();
+        boolean hadOtherVolume =
+                ofLost.stream()
+                        .filter(other -> isOfSameRun(other, last))
+                        .filter(other -> !isRestoredFromSource(claim, other, facts))
+                        .anyMatch(s -> SnapshotSource.isOfMember(s, etcd, claim.member(), facts));
+        return hadOtherVolume
+                && !volume.isAttachedSince(last.startAt())
+                && facts.snapshotsOf(volume.id()).stream()
+                        .filter(own -> !SnapshotRecord.isOfVolumeAtRest(own, volume))
+                        .noneMatch(own -> isOfSameRun(own, last));
+    }
+
+    private static boolean isOfSameRun(Snapshot one, Snapshot other) {
+        Duration between = Duration.between(one.startAt(), other.startAt()).abs();
+        return between.compareTo(BlankSuspects.ONE_RUN) < 0;
+    }
+
+    /** Whether a restore of ours has skipped one of our snapshot sets, as its plan said. */
+    boolean wasSkippedByPlan() {
+        return SnapshotRecord.isOwn(snapshot) && Trace.of(newestUsed.volume()).isOfRestore();
+    }
+
+    /** Since when the members can have gone on without these writes. */
+    Instant unusedSince() {
+        return Collections.max(List.of(snapshot.startAt(), newestUsed.volume().createdAt()));
+    }
+
+    /** The command with which the operator gives up these writes. */
+    public String howToGiveUp() {
+        return "aws ec2 create-tags --resources %s --tags Key=%s,Value=true"
+                .formatted(snapshot.id(), OwnTags.GIVEN_UP);
     }
 }

@@ -10,39 +10,53 @@ import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.UnusedSnapshot;
 import cluster.Volume;
+import cluster.VolumeUse;
 
 import java.util.Optional;
 
 /**
- * A snapshot set from which a quorum was restored by hand, but not the member with the newest data.
- * Tags would start that quorum, and the other member could never add its later writes.
- * restore-volume restores that member first, and keeps the volumes that fit.
+ * A snapshot with later writes than a quorum that was restored by hand. Tags would start that
+ * quorum, and those writes could never be added. restore-volume restores that snapshot first, and
+ * keeps the volumes that fit.
  *
- * @param snapshot the newest one of the set
+ * @param set the snapshot's set, or its id if another tool took it
+ * @param isOfChosenSet whether the quorum was restored from the same snapshot set
  */
-public record PartlyRestoredSet(String etcd, String set, String snapshot) {
+public record PartlyRestoredSet(
+        String etcd, String set, UnusedSnapshot unused, boolean isOfChosenSet) {
     /**
      * @param repaired the status once the tags are repaired
      * @param facts the facts then
      * @param before the volumes without the repair
      */
     static Optional<PartlyRestoredSet> of(EtcdCluster repaired, Facts facts, Ledger before) {
-        if (repaired.counted() < repaired.quorum() || mayHaveRun(repaired, before)) {
+        if (repaired.counted() < repaired.quorum()) {
             return Optional.empty();
         }
         return UnusedSnapshot.of(repaired, facts)
-                .filter(unused -> canStartNow(unused.snapshot(), repaired.cluster(), facts))
-                .flatMap(unused -> of(repaired.etcd(), unused, facts));
+                .map(unused -> of(repaired.etcd(), unused, facts))
+                .filter(partly -> partly.isStillUsable(repaired, facts, before));
     }
 
-    /** A later set may have been skipped on purpose, so only the operator's own choice counts. */
-    private static Optional<PartlyRestoredSet> of(String etcd, UnusedSnapshot unused, Facts facts) {
+    private static PartlyRestoredSet of(String etcd, UnusedSnapshot unused, Facts facts) {
         Optional<String> chosen =
                 facts.recordOf(unused.newestUsed().volume()).flatMap(SnapshotRecord::set);
-        return SnapshotRecord.of(unused.snapshot())
-                .set()
-                .filter(set -> chosen.equals(Optional.of(set)))
-                .map(set -> new PartlyRestoredSet(etcd, set, unused.snapshot().id()));
+        String set = SnapshotRecord.of(unused.snapshot()).set().orElse(unused.snapshot().id());
+        return new PartlyRestoredSet(etcd, set, unused, chosen.equals(Optional.of(set)));
+    }
+
+    /** The snapshots of one set are seconds apart, which is not worth a longer outage. */
+    private boolean isStillUsable(EtcdCluster repaired, Facts facts, Ledger before) {
+        if (isOfChosenSet) {
+            return !mayHaveRun(repaired, before)
+                    && canStartNow(unused.snapshot(), repaired.cluster(), facts);
+        }
+        return repaired.volumes().stream().filter(v -> VolumeUse.hasRun(facts, v)).count()
+                < repaired.quorum();
+    }
+
+    String snapshot() {
+        return unused.snapshot().id();
     }
 
     /** Otherwise the others would have to start without that member anyway. */
@@ -61,12 +75,27 @@ public record PartlyRestoredSet(String etcd, String set, String snapshot) {
     }
 
     Problem refusal() {
+        String restore =
+                "restore-volume --etcd %s --set %s".formatted(etcd, CommandWords.quoted(set));
+        if (isOfChosenSet) {
+            return Problem.error(
+                    ProblemCode.WOULD_WORSEN,
+                    snapshot(),
+                    "%s would start without the writes in this snapshot, the newest of snapshot set %s"
+                            .formatted(etcd, set),
+                    "restore it too: " + restore);
+        }
         return Problem.error(
                 ProblemCode.WOULD_WORSEN,
-                snapshot,
-                "%s would start without the writes in this snapshot, the newest of snapshot set %s"
-                        .formatted(etcd, set),
-                "restore it too: restore-volume --etcd %s --set %s"
-                        .formatted(etcd, CommandWords.quoted(set)));
+                snapshot(),
+                etcd
+                        + " would start without the writes in this snapshot, which is later than those that were restored",
+                ("to keep them: %s. To give them up, name each volume, beginning with: fix-tags"
+                                + " --volume %s --etcd %s --member %s")
+                        .formatted(
+                                restore,
+                                unused.newestUsed().volume().id(),
+                                etcd,
+                                CommandWords.quoted(unused.newestUsed().member())));
     }
 }

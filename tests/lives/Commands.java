@@ -192,7 +192,7 @@ final class Commands {
                             "1",
                             s.tags()));
         }
-        return new Facts(volumes, instances, snapshots);
+        return new Facts(volumes, instances, snapshots).withReadAt(account.now);
     }
 
     private Facts withContents(Facts facts) {

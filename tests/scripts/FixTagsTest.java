@@ -242,9 +242,10 @@ class FixTagsTest {
                 new Refused("the volume has fifty tags, the most that EC2 allows", mainC(FixTagsTest::withFiftyTags),
                         "TAG_LIMIT"),
                 new Refused("the data would make the running members suspect", FixTagsFixture.three()
+                        .withVolumes(v -> v.createdAt(Instant.now().minusSeconds(600)))
                         .plus(World.Snapshot.of(Worlds.id("snap", "c"), FixTagsFixture.three().volume(MAIN_C), SNAPSHOTTED))
                         .withVolume(MAIN_C, v -> v.fromSnapshot(Worlds.id("snap", "c")).untag(ETCD_MAIN)
-                                .createdAt(SNAPSHOTTED.minusSeconds(300L * 86_400)).detached()), "WOULD_WORSEN"));
+                                .createdAt(Instant.now().minusSeconds(1200)).detached()), "WOULD_WORSEN"));
     }
 
     static List<Refused> volumesThatTagsCannotIdentify() {

@@ -400,9 +400,9 @@ public final class TruthTable {
                 .onlyInPracticeCloud().says("b out: BLANK_SUSPECT", "c out: BLANK_SUSPECT");
         lost("the only volume of main is younger than that of events, and no snapshot tells why", anew(single, "a"))
                 .onlyInPracticeCloud().says("a out: BLANK_SUSPECT");
-        healthy("two volumes of main are younger than the third, and nodes have run on them for weeks", anew(three, "b", "c")
+        lost("two volumes of main are younger than the third, and a pod has a volume from a week later", anew(three, "b", "c")
                 .plus(World.Volume.gp3(Worlds.id("vol", "of a pod"), Worlds.REGION + "a", 8, MADE_BLANK.plusSeconds(8 * 86_400))))
-                .onlyInPracticeCloud().saysNothing().unchangedByFixTags();
+                .onlyInPracticeCloud().says("b out: BLANK_SUSPECT", "c out: BLANK_SUSPECT");
         World other = Worlds.kops("other.tld", Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main"), zones(Map.of("a", "a")));
         healthy("the volumes of a new cluster were made within one run of kops update",
                 mainC(v -> v.createdAt(v.createdAt().plusSeconds(600)))).onlyInPracticeCloud().saysNothing().unchangedByFixTags();
