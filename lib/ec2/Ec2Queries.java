@@ -127,7 +127,7 @@ public final class Ec2Queries implements ClusterSearch {
         List<Volume> etcd = volumes.stream().filter(v -> isEtcd(v) || also.contains(v.id())).toList();
         List<Volume> perhapsBlank = etcd.stream().filter(v -> v.snapshot().isEmpty() || v.attachedTo().isEmpty()).toList();
         if (perhapsBlank.isEmpty()) {
-            return around(volumes, etcd, NOTHING);
+            return withSnapshotsOfLostSources(around(volumes, etcd, NOTHING), etcd);
         }
         Supplier<EtcdSnapshots> sampling = Connection.beside(this::firstEtcdSnapshots);
         Facts facts = around(volumes, etcd, NOTHING);
@@ -135,7 +135,15 @@ public final class Ec2Queries implements ClusterSearch {
         if (searched.isEmpty()) {
             beforeLongSearch.accept(facts);
         }
-        return facts.withSnapshots(recordsOf(perhapsBlank, sample));
+        return withSnapshotsOfLostSources(facts.withSnapshots(recordsOf(perhapsBlank, sample)), etcd);
+    }
+
+    /** A restore may have skipped later snapshots of the volume that it replaced. Without such a volume, this makes no call. */
+    private Facts withSnapshotsOfLostSources(Facts facts, List<Volume> etcd) {
+        Set<String> lost = new TreeSet<>();
+        etcd.forEach(volume -> facts.sourceOf(volume).filter(facts::isGone).ifPresent(lost::add));
+        lost.remove(SnapshotRecord.OF_COPY);
+        return facts.withSnapshots(snapshotsOfVolumes(lost));
     }
 
     /** Those on the first pages. In most accounts, these are all. */
@@ -220,7 +228,7 @@ public final class Ec2Queries implements ClusterSearch {
             }
         }
         snapshots(unread).forEach(s -> snapshots.put(s.id(), s));
-        return new Facts(volumes, instances, snapshots);
+        return new Facts(volumes, instances, snapshots).withReadAt(stop().clock().instant());
     }
 
     /**

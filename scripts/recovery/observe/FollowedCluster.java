@@ -74,7 +74,7 @@ public final class FollowedCluster implements ClusterSearch {
             recycled = Optional.empty();
         }
         listed = new Clusters(now).everHad(cluster);
-        last = new Facts(now.volumes(), now.instances(), Map.of()).withSnapshots(snapshots(now));
+        last = now.withoutSnapshots(now.snapshots().values()).withSnapshots(snapshots(now));
         follow(listed);
         return last;
     }
