@@ -49,6 +49,7 @@ public record StrippedVolumes(Ledger ledger) {
         String etcd = Trace.of(replacement.get()).of().etcd();
         List<Volume> restored =
                 ledger.tagged(etcd).stream()
+                        .filter(volume -> !ledger.typedTags().cannotStart(volume))
                         .filter(volume -> isRestoredSince(volume, replacement.get()))
                         .toList();
         int quorum = ledger.members(etcd).names().size() / 2 + 1;

@@ -2,6 +2,7 @@ package cluster;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -68,9 +69,20 @@ public final class VolumeUse {
                 .filter(snapshot -> !snapshot.id().equals(volume.snapshot()));
     }
 
-    /** Whether snapshot-all found the volume on a node, and did not take it for empty. */
+    /**
+     * Whether snapshot-all found the volume on a node, and did not take it for empty. A node also
+     * mounts a volume that is tagged with a wrong member, but cannot start etcd on it.
+     */
     static boolean showsData(Snapshot snapshot, Volume volume) {
         return SnapshotRecord.isOfVolumeOnNode(snapshot, volume)
-                && !SnapshotRecord.isMaybeEmpty(snapshot);
+                && !SnapshotRecord.isMaybeEmpty(snapshot)
+                && snapshot.tags().keySet().stream()
+                        .filter(key -> EtcdTag.isKey(key) && volume.tag(key).isPresent())
+                        .allMatch(key -> isSameMember(snapshot.tags(), volume.tags(), key));
+    }
+
+    private static boolean isSameMember(
+            Map<String, String> then, Map<String, String> now, String key) {
+        return EtcdTag.identity(then.get(key)).equals(EtcdTag.identity(now.get(key)));
     }
 }
