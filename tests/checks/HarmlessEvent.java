@@ -60,7 +60,8 @@ enum HarmlessEvent {
 
         @Override
         Account apply(Account account) {
-            return account.with(new Nodes(account.world()).restarted(account.now()));
+            return account.withSetUp(
+                    account.setUp().andThen(new Nodes(account.world())::stopAndStart));
         }
     },
     /** It may make verify-snapshots pass. */

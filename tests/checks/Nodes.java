@@ -1,8 +1,15 @@
 package checks;
 
+import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.ec2.Ec2Client;
+
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +91,22 @@ record Nodes(World world) {
         return world.withInstances(node -> running().contains(node) ? node.state("stopped") : node);
     }
 
-    /** A start sets the launch time. Unlike EC2, the simulator then moves the attach time too. */
-    World restarted(Instant at) {
-        return world.withInstances(it -> running().contains(it) ? launched(it, it.id(), at) : it);
+    /** This goes through the API, because a world cannot say that a start keeps the attach time. */
+    void stopAndStart(Cloud cloud) {
+        List<String> ids = running().stream().map(World.Instance::id).toList();
+        try (Ec2Client ec2 =
+                Ec2Client.builder()
+                        .httpClientBuilder(UrlConnectionHttpClient.builder())
+                        .region(Region.of(world.region()))
+                        .credentialsProvider(
+                                () -> AwsBasicCredentials.create(Cloud.ADMINISTRATOR, "secret"))
+                        .endpointOverride(cloud.endpoint())
+                        .build()) {
+            ec2.stopInstances(request -> request.instanceIds(ids));
+            cloud.clock().advance(Duration.ofMinutes(1));
+            ec2.startInstances(request -> request.instanceIds(ids));
+            cloud.clock().advance(Duration.ofMinutes(1));
+        }
     }
 
     private static World.Instance launched(World.Instance like, String id, Instant at) {
