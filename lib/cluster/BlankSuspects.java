@@ -87,7 +87,7 @@ public final class BlankSuspects {
         if (hadVolume) {
             return Suspicion.REPLACEMENT;
         }
-        if (hasSettled(origin)) {
+        if (hasSettledAlongsideQuorum(origin)) {
             return Suspicion.NONE;
         }
         if (!formerMembers.isEmpty()) {
@@ -144,13 +144,56 @@ public final class BlankSuspects {
      * Whether a quorum has had a week to fill the volume. There was none if too many members lost
      * their volumes at once.
      */
-    private boolean hasSettled(Origin origin) {
+    private boolean hasSettledAlongsideQuorum(Origin origin) {
         long replaced =
                 origins.all().stream()
                         .filter(other -> isOfSameRun(origin, other) && other.isYoungerThanMember())
                         .count();
-        return replaced * 2 < origins.ledger().members(origins.etcd()).names().size()
+        int members = origins.ledger().members(origins.etcd()).names().size();
+        return origins.all().size() - replaced > members / 2
                 && VolumeUse.hasSettled(origins.facts(), origin.createdAt());
+    }
+
+    /** Whether the volume has settled, and its node has not had another one instead. */
+    boolean hasSettled(Origin origin) {
+        return VolumeUse.hasSettled(origins.facts(), origin.volume())
+                && !origins.facts().isBlank(origin.volume().id())
+                && !hasOlderUntaggedVolume(origin, origin.createdAt());
+    }
+
+    /**
+     * Whether a quorum that served at this time has used the volumes. If their nodes have been
+     * replaced since, that is so if they were added or the others were too few, and no former one
+     * is left.
+     */
+    boolean haveServedAt(Instant time) {
+        int members = origins.ledger().members(origins.etcd()).names().size();
+        List<Origin> suspects = origins.all().stream().filter(this::mayBeBlank).toList();
+        boolean wereAdded = suspects.stream().allMatch(s -> suspicion(s) == Suspicion.NEW_MEMBER);
+        boolean wereUsed =
+                origins.all().size() == members
+                        && (wereAdded || suspects.size() * 2 > members)
+                        && suspects.stream().allMatch(s -> isOfSameRun(s, suspects.get(0)))
+                        && suspects.stream().anyMatch(s -> wasInUseAt(s.volume(), time))
+                        && origins.all().stream().allMatch(o -> isOnlyVolumeAt(o, time));
+        return wereUsed || origins.wereAllAttachedBy(time, members);
+    }
+
+    /** Nodes keep their former volumes until they restart, but hardly for a week. */
+    private static boolean wasInUseAt(Volume volume, Instant time) {
+        return volume.isAttachedSince(time)
+                || volume.createdAt().plus(SnapshotRecord.SETTLED).isBefore(time);
+    }
+
+    private boolean isOnlyVolumeAt(Origin origin, Instant time) {
+        boolean hadOther =
+                origin.memberSnapshots().stream()
+                        .filter(s -> !SnapshotRecord.sourceVolume(s).equals(origin.volume().id()))
+                        .anyMatch(s -> s.startAt().isAfter(origin.createdAt()));
+        return origin.createdAt().isBefore(time)
+                && !origins.facts().isBlank(origin.volume().id())
+                && !hadOther
+                && !hasOlderUntaggedVolume(origin, origin.createdAt());
     }
 
     private static boolean isOfSameRun(Origin origin, Origin other) {

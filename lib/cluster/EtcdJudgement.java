@@ -60,9 +60,8 @@ final class EtcdJudgement {
         Origins origins = origins();
         // Recreated volumes may be blank, unless an S3 backup shows that etcd has served from them.
         Optional<Instant> served = Optional.ofNullable(facts.served().get(etcd));
-        boolean haveServed =
-                served.isPresent() && origins.wereAllAttachedBy(served.get(), known.names().size());
         BlankSuspects blanks = new BlankSuspects(origins);
+        boolean haveServed = served.isPresent() && blanks.haveServedAt(served.get());
         Map<String, List<Reason>> originReasons =
                 OriginReasons.of(origins, blanks, quorum, haveServed);
 

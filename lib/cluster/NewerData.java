@@ -155,7 +155,8 @@ public final class NewerData {
         boolean isRestored = unused.newestUsed().volume().createdAt().equals(since);
         boolean hasRun =
                 isRestored
-                        ? VolumeUse.hasQuorumRun(facts, etcd.etcd(), etcd.volumes(), etcd.quorum())
+                        ? VolumeUse.hasQuorumRun(
+                                Ledger.of(facts, etcd.cluster()), etcd.etcd(), etcd.volumes())
                         : VolumeUse.wasQuorumOnNodesAfter(facts, etcd, since);
         return hasRun && VolumeUse.hasSettled(facts, since);
     }

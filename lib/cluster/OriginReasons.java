@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Turns what the origins of an etcd cluster's volumes show into reasons against those volumes. */
 final class OriginReasons {
@@ -21,6 +22,7 @@ final class OriginReasons {
         OutdatedVolumes outdated = new OutdatedVolumes(origins, quorum);
         RestoreSkew skew = new RestoreSkew(origins, quorum);
         List<Origin> discarded = new DiscardedHistory(origins).volumes();
+        Set<String> unfilled = new Resync(origins, blanks, quorum).membersStillEmpty(Set.of());
 
         Map<String, List<Reason>> reasons = new HashMap<>();
         for (Origin origin : origins.all()) {
@@ -28,7 +30,9 @@ final class OriginReasons {
             if (wrongSources.hasAnotherMembersData(origin)) {
                 found.add(Reason.of(Reason.Code.RECORD_MISMATCH));
             }
-            if (!haveServed && blanks.mayBeBlank(origin)) {
+            if (!haveServed
+                    && blanks.mayBeBlank(origin)
+                    && (unfilled.contains(origin.member()) || !blanks.hasSettled(origin))) {
                 found.add(Reason.of(Reason.Code.BLANK_SUSPECT));
             }
             if (outdated.isBehindRunningQuorum(origin) || discarded.contains(origin)) {

@@ -50,14 +50,15 @@ record Resync(Origins origins, BlankSuspects blanks, int quorum) {
     }
 
     private boolean hasRejoined(Origin suspect, Set<String> running, Set<String> empty) {
-        // A snapshot set that shows the member filled also holds while nodes are replaced.
+        // Unlike an attachment, these signs last while nodes are replaced.
         boolean wasFilled =
-                suspect.wasSavedWithData() && !origins.facts().isBlank(suspect.volume().id());
+                blanks.hasSettled(suspect)
+                        || suspect.wasSavedWithData()
+                                && !origins.facts().isBlank(suspect.volume().id());
         int withData = 0;
         for (Origin sibling : origins.all()) {
-            boolean runsWithData =
-                    (wasFilled || running.contains(sibling.member()))
-                            && !empty.contains(sibling.member());
+            boolean hasRun = running.contains(sibling.member()) || wasFilled && wasStarted(sibling);
+            boolean runsWithData = hasRun && !empty.contains(sibling.member());
             if (runsWithData || ranOnFormerVolumeAfter(sibling, suspect.createdAt())) {
                 withData++;
             }
@@ -67,6 +68,11 @@ record Resync(Origins origins, BlankSuspects blanks, int quorum) {
         return (wasFilled || runsOnThisVolume)
                 && withData >= quorum
                 && !isBlockedByAnotherEmptyMember(suspect);
+    }
+
+    /** A restore may have been left before any node started. */
+    private boolean wasStarted(Origin origin) {
+        return origin.wasCreatedEmpty() || VolumeUse.hasRun(origins.facts(), origin.volume());
     }
 
     /**

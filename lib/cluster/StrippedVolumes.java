@@ -49,11 +49,9 @@ public record StrippedVolumes(Ledger ledger) {
         String etcd = Trace.of(replacement.get()).of().etcd();
         List<Volume> restored =
                 ledger.tagged(etcd).stream()
-                        .filter(volume -> !ledger.typedTags().cannotStart(volume))
                         .filter(volume -> isRestoredSince(volume, replacement.get()))
                         .toList();
-        int quorum = ledger.members(etcd).names().size() / 2 + 1;
-        return VolumeUse.hasQuorumRun(ledger.facts(), etcd, restored, quorum);
+        return VolumeUse.hasQuorumRun(ledger, etcd, restored);
     }
 
     /** A volume that is older than the replacement's data has survived. */

@@ -1,13 +1,14 @@
 package cluster;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * Decides whether etcd has run on a volume, and whether that has settled. An attachment ends with
- * its node, so the snapshots and S3 backups that were taken meanwhile count too.
+ * its node, so the snapshots that were taken meanwhile count too, and after a week its age.
  *
  * <p>Use ends only the doubts that come from circumstances, such as a late creation or an old
  * volume that was left behind. It does not outweigh a sign that the volume has the wrong data.
@@ -28,20 +29,41 @@ public final class VolumeUse {
     }
 
     /**
-     * Whether a quorum has run on these volumes, of which none is older than the restore. Backups
-     * count only after a week, because nodes keep using the old volumes until they restart.
+     * Whether the volume is old enough to be taken as used without a sign of that. A snapshot set
+     * from its first week that shows it idle or empty speaks against it. A later one does not,
+     * because nodes may only have been stopped for a night.
      */
-    static boolean hasQuorumRun(Facts facts, String etcd, List<Volume> restored, int quorum) {
-        Instant backup = facts.served().getOrDefault(etcd, Instant.MIN);
-        return quorum
-                <= restored.stream()
-                        .filter(
-                                volume ->
-                                        hasRun(facts, volume)
-                                                || volume.createdAt()
-                                                        .plus(SnapshotRecord.SETTLED)
-                                                        .isBefore(backup))
-                        .count();
+    static boolean hasSettled(Facts facts, Volume volume) {
+        Instant settledAt = volume.createdAt().plus(SnapshotRecord.SETTLED);
+        List<Snapshot> early =
+                snapshotsOf(facts, volume)
+                        .filter(s -> SnapshotRecord.isOwn(s) && s.startAt().isBefore(settledAt))
+                        .toList();
+        return hasSettled(facts, volume.createdAt())
+                && (early.isEmpty() || early.stream().anyMatch(s -> showsData(s, volume)));
+    }
+
+    /** Whether a quorum of the etcd cluster has run on these restored volumes. */
+    static boolean hasQuorumRun(Ledger ledger, String etcd, List<Volume> restored) {
+        Facts facts = ledger.facts();
+        List<Volume> used = new ArrayList<>(restored);
+        used.removeIf(ledger.typedTags()::cannotStart);
+        used.removeIf(
+                v -> !hasRun(facts, v) && !(hasSettled(facts, v) && isInPlace(ledger, etcd, v)));
+        return used.size() > ledger.members(etcd).names().size() / 2;
+    }
+
+    /** Whether a node would mount the restored volume, as it did the one that this replaces. */
+    private static boolean isInPlace(Ledger ledger, String etcd, Volume restored) {
+        Volume old =
+                ledger.facts().sourceOf(restored).flatMap(ledger.facts()::volume).orElse(restored);
+        boolean hasItsTags =
+                old.tags().keySet().stream()
+                        .filter(LiveTags::isLive)
+                        .allMatch(restored.tags()::containsKey);
+        return hasItsTags
+                && old.zone().equals(restored.zone())
+                && ledger.isFoundByNodes(restored, etcd);
     }
 
     /** Whether nodes had a quorum of the members' volumes attached after this time. */

@@ -272,26 +272,27 @@ class PastRestoresTest {
 
     @ParameterizedTest
     @CsvSource({
-        "a, 90, set", "a, 2, set", "a, 90, other tool", "a, 90, backup",
-        "abc, 90, set", "abc, 2, set", "abc, 90, other tool", "abc, 90, backup"
+        "a, 90, set", "a, 2, set", "a, 90, other tool", "a, 90, none",
+        "abc, 90, set", "abc, 2, set", "abc, 90, other tool", "abc, 90, none"
     })
     void the_old_volumes_of_a_restore_by_hand_raise_no_alarm_while_nodes_are_replaced(
             String members, int days, String evidence) {
         World world = withBackups(withStripped(restored(members, days), members), members);
-        if (!evidence.equals("backup")) {
+        if (!evidence.equals("none")) {
             UnaryOperator<World.Snapshot> byTool =
                     s -> evidence.equals("set") ? s : s.tags(Map.of());
             world = withSet(world, 1).withSnapshots(byTool);
         }
-        String[] args = evidence.equals("backup") ? new String[] {STORE} : new String[0];
+        String[] args = days == 2 ? new String[] {STORE} : new String[0];
         mustBeHealthy(in(world).verify(args));
         mustBeHealthy(in(withoutNode(world, "a")).verify(args));
         mustBeHealthy(in(RestoreFixture.nodesGone(world)).verify(args));
     }
 
     @Test
-    void they_do_if_nothing_shows_that_the_restored_volume_was_used() {
-        in(RestoreFixture.nodesGone(withStripped(restored("a", 90), "a"))).snapshotAll();
+    void they_do_if_a_snapshot_set_shows_that_the_restored_volume_was_not_used() {
+        World world = withSet(withStripped(restored("a", 90), "a"), 89);
+        in(RestoreFixture.nodesGone(world.withSnapshots(s -> s.tag("etcd-ops/at-rest", "true"))));
         Harness.Ran ran = tool.verify().mustEnd("ambiguous", 20);
         assertTrue(ran.warnings().contains("NEWEST_SET"), ran.shown());
     }

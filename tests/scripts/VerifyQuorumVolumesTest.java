@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import practice.Cloud;
+import practice.PracticeClock;
 import practice.Fault;
 import practice.Settings;
 import practice.StateStore;
@@ -55,7 +56,7 @@ class VerifyQuorumVolumesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("rowsOfEachKind")
     void answers_a_row_of_each_kind(TruthTableRow row) {
-        try (Cloud cloud = Cloud.start(row.world(), row.settings())) {
+        try (Cloud cloud = Cloud.start(row.world(), row.settings().clock(PracticeClock.manual(TruthTable.NOW)))) {
             row.check(Harness.in(cloud));
         }
     }

@@ -33,6 +33,8 @@ public final class TruthTable {
     private static final Instant SNAPSHOTTED = Instant.parse("2026-10-01T02:00:00Z");
     private static final Instant RESTORED = SNAPSHOTTED.plusSeconds(3600);
     private static final Instant MADE_BLANK = SNAPSHOTTED.plusSeconds(7200);
+    /** The rows have fixed dates. At this time, their replaced volumes are still new. */
+    public static final Instant NOW = MADE_BLANK.plusSeconds(86_400);
 
     private final List<TruthTableRow> rows = new ArrayList<>();
     private final World three = Worlds.named("three-masters");
