@@ -101,6 +101,12 @@ public final class CheckedCluster {
                         each -> each.etcd().equals(etcd) && !each.running(index.facts()).isEmpty());
     }
 
+    /** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
+    boolean mayBeEmpty(String etcd) {
+        return etcds.stream()
+                .anyMatch(e -> e.etcd().equals(etcd) && e.anew() == EtcdCluster.Anew.UNTOLD);
+    }
+
     boolean isUnhealthy() {
         return etcds.stream()
                 .anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY);

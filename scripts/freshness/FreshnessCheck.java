@@ -1,6 +1,8 @@
 package scripts.freshness;
 
 import cluster.EtcdCluster;
+import cluster.Problem;
+import cluster.ProblemCode;
 
 import command.Context;
 
@@ -34,6 +36,7 @@ public final class FreshnessCheck {
     private final Inspection inspection;
     private final List<Freshness> results = new ArrayList<>();
     private final Set<String> needNewSet = new TreeSet<>();
+    private boolean needsStateStore;
 
     public FreshnessCheck(
             Context ops, Duration maxAge, Optional<Duration> maxSkew, Inspection inspection) {
@@ -51,6 +54,11 @@ public final class FreshnessCheck {
     /** The clusters that are stale, and have volumes of which snapshot-all can take a new set. */
     Set<String> needNewSet() {
         return Collections.unmodifiableSet(needNewSet);
+    }
+
+    /** Whether a new snapshot set counts only with a state store, and none is named. */
+    boolean needsStateStore() {
+        return needsStateStore;
     }
 
     /** Checks one kops cluster, and reports what keeps it from getting a new snapshot set. */
@@ -122,6 +130,10 @@ public final class FreshnessCheck {
                 withoutVolumes.add(result);
             } else if (isStale && areKeysUsable) {
                 needNewSet.add(cluster.name());
+                if (cluster.mayBeEmpty(result.etcd())) {
+                    warnOfEmptyVolumes(result);
+                    needsStateStore |= cluster.store().isEmpty();
+                }
             }
         }
         if (!withoutVolumes.isEmpty()) {
@@ -139,5 +151,14 @@ public final class FreshnessCheck {
                     etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
             result.ifPresent(sets -> dangers.checkForReset(etcd, sets));
         }
+    }
+
+    private void warnOfEmptyVolumes(Freshness of) {
+        String summary =
+                ("%s of %s: its volumes were created empty. A new snapshot set is restorable only"
+                                + " if snapshot-all finds an S3 backup that was taken from them")
+                        .formatted(of.etcd(), of.cluster());
+        String hint = "once etcd is up and has taken a backup, run snapshot-all with --state-store";
+        ops.report().add(Problem.warning(ProblemCode.MADE_ANEW, of.etcd(), summary, hint));
     }
 }
