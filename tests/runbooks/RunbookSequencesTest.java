@@ -8,6 +8,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import runbooks.RunbookPage.Block;
 
+import support.EtcdManagers;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,10 +164,43 @@ class RunbookSequencesTest {
         }
         section("roll-back-a-restore", "Procedure").forEach(block -> type(block.text()));
         type("echo \"$RESTORE of $ETCDS\"", "night-1.1 of events");
-        type(section("roll-back-a-restore", "Start etcd again").get(0).text());
+        // The check fails, because it cannot read this state store.
+        String start = section("roll-back-a-restore", "Start etcd again").get(0).text();
+        type("KOPS_STATE_STORE=s3://unreadable " + start, "true");
         type("on_any_node etcdctl get " + SHOP, "before the snapshots");
         type("./jbang verify-quorum-volumes | jq -r .outcome", "healthy");
         follow("in-turn", "tests/rehearsal/incidents/bad-data.sh");
+    }
+
+    /** As after a plain kops update cluster. The checks get no state store. */
+    @Test
+    void recover_fills_the_blank_volumes_of_a_deleted_cluster() throws Exception {
+        for (String heading : List.of("Diagnosis", "Procedure")) {
+            for (Block step : section("cluster-deleted", heading)) {
+                if (step.text().contains("--yes --admin")) {
+                    type(". tests/rehearsal/incidents/.incident");
+                    type("for m in a b c; do blank_volume $m main; blank_volume $m events; done");
+                }
+                blocks.add(step);
+            }
+        }
+        blocks.addAll(section("cluster-deleted", "Verification"));
+        type("export KOPS_STATE_STORE=");
+        follow("blank", "three-masters", "etcd-manager", "tests/rehearsal/incidents/cluster-deleted.sh");
+    }
+
+    /** The blocks of restore-s3-backup.md are not run. The checks get no state store. */
+    @Test
+    void an_s3_backup_is_restored_onto_blank_volumes() throws Exception {
+        Path ctl = EtcdManagers.program("etcd-manager-ctl-" + EtcdManagers.NEWEST);
+        type(". runbooks/commands.sh && . tests/rehearsal/incidents/.incident");
+        type("etcd-manager-ctl() { " + ctl + " \"$@\"; }");
+        type("etcdctl put " + SHOP + " kept && ./jbang snapshot-all --quiet");
+        type("KOPS_STATE_STORE=s3://my-kops-state store_backup a && lose a b c");
+        type("for member in a b c; do blank_volume $member; done");
+        type("wait_until 300 nodes_have_booted && restore_backup \"$name\"");
+        type("on_any_node etcdctl get " + SHOP, "kept");
+        follow("s3-backup", "three-masters", "etcd-manager", "");
     }
 
     @Test

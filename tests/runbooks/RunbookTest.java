@@ -54,7 +54,8 @@ import java.util.stream.Stream;
 /**
  * Runs the commands of every page in one shell, starting from the scenario that the page names, and
  * checks their exit codes and output. Incident pages run in another region and cluster than they
- * show. The full output is saved in {@code target/runbooks}.
+ * show, and {@link BothChecks} must pass afterwards. The full output is saved in {@code
+ * target/runbooks}.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
@@ -133,8 +134,9 @@ class RunbookTest {
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("otherPages")
     void a_page_shows_what_it_says(RunbookPage.Part part) throws Exception {
-        Site site = RunbookPage.read(part.page()).isForIncidents() ? Site.OTHER : Site.SAMPLE;
-        follow(site.edited(part), site, folder);
+        boolean isIncident = RunbookPage.read(part.page()).isForIncidents();
+        Site site = isIncident ? Site.OTHER : Site.SAMPLE;
+        follow(site.edited(part), site, folder, isIncident);
     }
 
     private static boolean leadsToManualRestore(RunbookPage.Part part) {
@@ -202,12 +204,18 @@ class RunbookTest {
         return steps;
     }
 
-    /** Sets up the scenario, pastes the blocks and checks their output. */
+    /** Sets up an incident, pastes the blocks that repair it, and checks their output. */
     static void follow(RunbookPage.Part part, Site site, Path folder) throws Exception {
+        follow(part, site, folder, true);
+    }
+
+    private static void follow(RunbookPage.Part part, Site site, Path folder, boolean isIncident)
+            throws Exception {
         assertFalse(part.commands().isEmpty(), part + " names a world and has no block");
         mustHaveTools(part);
         World world = site.world(part.world());
-        try (PracticeCluster bench = start(part, world)) {
+        Optional<Path> manager = etcdManager(part);
+        try (PracticeCluster bench = start(part, world, manager)) {
             Map<String, String> env =
                     new HashMap<>(
                             new CommandRunner(
@@ -238,6 +246,13 @@ class RunbookTest {
                     .anyMatch(command -> command.text().contains("jbang recover"))) {
                 checkApi(env, folder);
             }
+            if (isIncident) {
+                BothChecks checks = new BothChecks(part, env, folder);
+                if (manager.isEmpty()) {
+                    checks.addBackups();
+                }
+                checks.mustPass(transcriptFile(part, "-checks"));
+            }
         }
     }
 
@@ -250,8 +265,7 @@ class RunbookTest {
         RecoveryRules.checkApi(RecoveryRules.factsOf(answer), answer.toString());
     }
 
-    private static PracticeCluster start(RunbookPage.Part part, World world) throws Exception {
-        Optional<Path> manager = etcdManager(part);
+    private static PracticeCluster start(RunbookPage.Part part, World world, Optional<Path> manager) throws Exception {
         if (manager.isPresent()) {
             return BootedCluster.start(world, manager.get(), part.version());
         }
@@ -331,10 +345,14 @@ class RunbookTest {
                                     missing.isEmpty(),
                                     () -> "No line '" + missing.get() + "' at " + context));
         }
+        Files.writeString(transcriptFile(part, ""), transcript);
+        assertAll(checks);
+    }
+
+    private static Path transcriptFile(RunbookPage.Part part, String suffix) throws IOException {
         Path transcripts = Files.createDirectories(Checkout.root().resolve("target/runbooks"));
         String page = Path.of(part.page()).getFileName().toString().replace(".md", "");
-        Files.writeString(transcripts.resolve(page + "-" + part.line() + ".txt"), transcript);
-        assertAll(checks);
+        return transcripts.resolve(page + "-" + part.line() + suffix + ".txt");
     }
 
     private static void checkStubs(RunbookPage.Part part, Map<Integer, List<String>> stubCalls) {
