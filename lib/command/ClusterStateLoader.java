@@ -263,12 +263,23 @@ public record ClusterStateLoader(
     public List<EtcdCluster> judge(Clusters index, String cluster) {
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
-        Findings.of(statuses, scope.etcds(), index.facts()).forEach(report::add);
+        Findings.of(statuses, scope.etcds(), index.facts())
+                .forEach(finding -> report.add(inThisRegion(finding)));
         ValueForms.ignoredTags(index, cluster).forEach(report::add);
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
             report.status().addDeleted(cluster);
         }
         return statuses;
+    }
+
+    /** A hint that ends in a command for the tags of snapshots must work where it is pasted. */
+    private Problem inThisRegion(Problem finding) {
+        if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
+            return finding;
+        }
+        String hint = finding.hint() + commands.awsOptions();
+        return new Problem(
+                finding.code(), finding.severity(), finding.resource(), finding.summary(), hint);
     }
 }

@@ -36,7 +36,6 @@ public final class FreshnessCheck {
     private final Inspection inspection;
     private final List<Freshness> results = new ArrayList<>();
     private final Set<String> needNewSet = new TreeSet<>();
-    private boolean needsStateStore;
 
     public FreshnessCheck(
             Context ops, Duration maxAge, Optional<Duration> maxSkew, Inspection inspection) {
@@ -54,11 +53,6 @@ public final class FreshnessCheck {
     /** The clusters that are stale, and have volumes of which snapshot-all can take a new set. */
     Set<String> needNewSet() {
         return Collections.unmodifiableSet(needNewSet);
-    }
-
-    /** Whether a new snapshot set counts only with a state store, and none is named. */
-    boolean needsStateStore() {
-        return needsStateStore;
     }
 
     /** Checks one kops cluster, and reports what keeps it from getting a new snapshot set. */
@@ -129,11 +123,7 @@ public final class FreshnessCheck {
             if (isStale && hasOnlySets || hasVanished(cluster, result.etcd(), survey)) {
                 withoutVolumes.add(result);
             } else if (isStale && areKeysUsable) {
-                needNewSet.add(cluster.name());
-                if (cluster.mayBeEmpty(result.etcd())) {
-                    warnOfEmptyVolumes(result);
-                    needsStateStore |= cluster.store().isEmpty();
-                }
+                adviseNewSet(cluster, result);
             }
         }
         if (!withoutVolumes.isEmpty()) {
@@ -150,6 +140,16 @@ public final class FreshnessCheck {
             dangers.checkFailedSnapshots(
                     etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
             result.ifPresent(sets -> dangers.checkForReset(etcd, sets));
+        }
+    }
+
+    private void adviseNewSet(CheckedCluster cluster, Freshness of) {
+        boolean mayBeEmpty = cluster.mayBeEmpty(of.etcd());
+        if (mayBeEmpty) {
+            warnOfEmptyVolumes(of);
+        }
+        if (!mayBeEmpty || cluster.store().isPresent()) {
+            needNewSet.add(cluster.name());
         }
     }
 

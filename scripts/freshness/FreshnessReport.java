@@ -92,10 +92,7 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
         List<String> stale = List.copyOf(sets.needNewSet());
         if (!stale.isEmpty()) {
             List<String> named = stale.size() == 1 ? List.of("--cluster", stale.get(0)) : List.of();
-            List<String> store =
-                    sets.needsStateStore()
-                            ? List.of("--state-store", "s3://BUCKET")
-                            : ops.commands().stateStore();
+            List<String> store = ops.commands().stateStore();
             ops.report().next(ops.commands().of(List.of("snapshot-all"), named, store));
         }
     }

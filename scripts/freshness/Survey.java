@@ -47,17 +47,19 @@ public record Survey(
         Facts seen = ops.session().queries().volumesAndNodes();
         List<Snapshot> snapshots = ops.session().queries().snapshotsOfSets(named);
         Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
+        Clusters index = new Clusters(seen.withSnapshots(snapshots));
         Instant now = ops.now();
 
         Set<String> names = new TreeSet<>(ops.scope().clusters(seen));
         Set<String> lost = new TreeSet<>();
         if (named.isEmpty()) {
-            lost.addAll(new Clusters(seen).withOnlyNodes());
+            lost.addAll(index.withOnlyNodes());
+            names.addAll(lost);
             for (VanishedCluster gone : VanishedCluster.find(sets, names, now.minus(maxAge))) {
                 ops.report().add(gone.problem(ops.commands().awsOptions()));
                 lost.add(gone.name());
+                names.add(gone.name());
             }
-            names.addAll(lost);
         }
         List<String> selected = List.copyOf(names);
         List<Snapshot> ofNamed = named.isPresent() ? snapshots : List.of();
@@ -66,7 +68,6 @@ public record Survey(
         named.ifPresent(name -> ops.names().mustHaveTrace(seen.withSnapshots(ofNamed), name));
         ops.loader().checkClock(snapshots, now);
 
-        Clusters index = new Clusters(seen.withSnapshots(snapshots));
         List<String> keys = new ArrayList<>(snapshots.stream().map(Snapshot::kmsKey).toList());
         selected.forEach(name -> index.volumes(name).forEach(volume -> keys.add(volume.kmsKey())));
         KeyStates states = new KeyStates(ops.session().connection());

@@ -6,6 +6,7 @@ import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Reason;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 
@@ -64,7 +65,16 @@ public final class ClusterCheck {
         List<EtcdCluster> etcds = ops.loader().judge(state.index(), cluster);
         // A start of these volumes would lose the writes that the warning names.
         report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger());
+        report.raiseToErrors(problem -> isOfUnfitMember(problem, etcds));
         return etcds;
+    }
+
+    /** A member that still runs is counted, but would not start again from this data. */
+    private static boolean isOfUnfitMember(Problem problem, List<EtcdCluster> etcds) {
+        return problem.is(Reason.Code.DATA_UNFIT)
+                && etcds.stream()
+                        .flatMap(etcd -> etcd.volumes().stream())
+                        .anyMatch(volume -> volume.id().equals(problem.resource()));
     }
 
     /** Checks etcd-manager's backup stores, and reads the lifecycle rules of their buckets. */

@@ -186,7 +186,11 @@ class RunbookSequencesTest {
         }
         blocks.addAll(section("cluster-deleted", "Verification"));
         type("export KOPS_STATE_STORE=");
-        follow("blank", "three-masters", "etcd-manager", "tests/rehearsal/incidents/cluster-deleted.sh");
+        follow(
+                "blank",
+                "three-masters",
+                "etcd-manager",
+                "tests/rehearsal/incidents/cluster-deleted.sh");
     }
 
     /** The blocks of restore-s3-backup.md are not run. The checks get no state store. */

@@ -265,7 +265,8 @@ class RunbookTest {
         RecoveryRules.checkApi(RecoveryRules.factsOf(answer), answer.toString());
     }
 
-    private static PracticeCluster start(RunbookPage.Part part, World world, Optional<Path> manager) throws Exception {
+    private static PracticeCluster start(RunbookPage.Part part, World world, Optional<Path> manager)
+            throws Exception {
         if (manager.isPresent()) {
             return BootedCluster.start(world, manager.get(), part.version());
         }

@@ -1,5 +1,6 @@
 package store;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,9 @@ class RefilledVolumesTest extends BackupFixture {
         Harness.Ran stale = withoutStore.verifySnapshots().mustEnd("stale", 20);
 
         assertTrue(stale.warnings().contains("MADE_ANEW"), stale.shown());
-        String advised = stale.next().get(stale.next().size() - 1);
-        withoutStore.paste(advised.replace("s3://BUCKET", StateStore.URL)).mustEnd("done", 0);
+        assertTrue(stale.out().contains("run snapshot-all with --state-store"), stale.shown());
+        assertFalse(stale.next().toString().contains("snapshot-all"), "it would not help");
+        withoutStore.snapshotAll("--state-store", StateStore.URL).mustEnd("done", 0);
         withoutStore.verifySnapshots().mustEnd("fresh", 0);
     }
 }
