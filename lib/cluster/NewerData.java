@@ -151,7 +151,7 @@ public final class NewerData {
 
     /** After a week of new writes, going back to the snapshot would lose more than it has. */
     private boolean hasSettledWithout(UnusedSnapshot unused) {
-        Instant since = unused.unusedSince();
+        Instant since = unused.unusedSince(etcd, facts);
         boolean isRestored = unused.newestUsed().volume().createdAt().equals(since);
         boolean hasRun =
                 isRestored

@@ -7,6 +7,8 @@ package cluster;
 public final class OwnTags {
     public static final String PREFIX = "etcd-ops/";
     public static final String SET = PREFIX + "set";
+    /** A set whose name begins with this says that the operator has confirmed the cluster's data. */
+    public static final String CONFIRMING_SET = "data-confirmed-";
     /** Of a snapshot: the name of its set once more. */
     public static final String RUN = PREFIX + "run";
     /** Of a volume, under the same key: the restore that made it. */

@@ -39,9 +39,19 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                         .toList();
         return ofLost.stream()
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id))
-                .filter(last -> !last.tags().containsKey(OwnTags.GIVEN_UP))
+                .filter(last -> !isGivenUp(last, usable, facts))
                 .filter(last -> !isIncluded(last, usable, ofLost, etcd, facts))
                 .map(last -> new UnusedSnapshot(last, newest));
+    }
+
+    /** By its tag, or because the data of the remaining volumes was confirmed afterwards. */
+    private static boolean isGivenUp(Snapshot last, List<Claim> usable, Facts facts) {
+        return last.tags().containsKey(OwnTags.GIVEN_UP)
+                || usable.stream()
+                        .flatMap(claim -> facts.snapshotsOf(claim.volume().id()).stream())
+                        .filter(own -> own.startAt().isAfter(last.startAt()))
+                        .flatMap(own -> SnapshotRecord.of(own).set().stream())
+                        .anyMatch(set -> set.startsWith(OwnTags.CONFIRMING_SET));
     }
 
     private static boolean mayStartWithData(Claim claim, EtcdCluster etcd, Facts facts) {
@@ -136,12 +146,21 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
 
     /** Whether a restore of ours has skipped one of our snapshot sets, as its plan said. */
     boolean wasSkippedByPlan() {
-        return SnapshotRecord.isOwn(snapshot) && Trace.of(newestUsed.volume()).isOfRestore();
+        Volume restored = newestUsed.volume();
+        return SnapshotRecord.isOwn(snapshot)
+                && Trace.of(restored).isOfRestore()
+                && snapshot.startAt().isBefore(restored.createdAt());
     }
 
     /** Since when the members can have gone on without these writes. */
-    Instant unusedSince() {
-        return Collections.max(List.of(snapshot.startAt(), newestUsed.volume().createdAt()));
+    Instant unusedSince(EtcdCluster etcd, Facts facts) {
+        Instant restoredAt = newestUsed.volume().createdAt();
+        // Other tools go on snapshotting a replaced volume, although it is idle.
+        boolean isOfReplaced =
+                !SnapshotRecord.isOwn(snapshot)
+                        && etcd.claimsOfMembers().stream()
+                                .anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts));
+        return isOfReplaced ? restoredAt : Collections.max(List.of(snapshot.startAt(), restoredAt));
     }
 
     /** The command with which the operator gives up these writes. */

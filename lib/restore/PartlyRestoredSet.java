@@ -2,6 +2,7 @@ package restore;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
+import cluster.EtcdCluster.Claim;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.Problem;
@@ -13,6 +14,7 @@ import cluster.Volume;
 import cluster.VolumeUse;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A snapshot with later writes than a quorum that was restored by hand. Tags would start that
@@ -21,9 +23,10 @@ import java.util.Optional;
  *
  * @param set the snapshot's set, or its id if another tool took it
  * @param isOfChosenSet whether the quorum was restored from the same snapshot set
+ * @param untagged the volume that the operator must name next to give those writes up
  */
 public record PartlyRestoredSet(
-        String etcd, String set, UnusedSnapshot unused, boolean isOfChosenSet) {
+        String etcd, String set, UnusedSnapshot unused, boolean isOfChosenSet, Claim untagged) {
     /**
      * @param repaired the status once the tags are repaired
      * @param facts the facts then
@@ -34,15 +37,29 @@ public record PartlyRestoredSet(
             return Optional.empty();
         }
         return UnusedSnapshot.of(repaired, facts)
-                .map(unused -> of(repaired.etcd(), unused, facts))
+                .map(unused -> of(repaired, unused, facts, before))
                 .filter(partly -> partly.isStillUsable(repaired, facts, before));
     }
 
-    private static PartlyRestoredSet of(String etcd, UnusedSnapshot unused, Facts facts) {
+    private static PartlyRestoredSet of(
+            EtcdCluster repaired, UnusedSnapshot unused, Facts facts, Ledger before) {
         Optional<String> chosen =
                 facts.recordOf(unused.newestUsed().volume()).flatMap(SnapshotRecord::set);
         String set = SnapshotRecord.of(unused.snapshot()).set().orElse(unused.snapshot().id());
-        return new PartlyRestoredSet(etcd, set, unused, chosen.equals(Optional.of(set)));
+        Claim untagged =
+                Stream.concat(Stream.of(unused.newestUsed()), repaired.claimsOfMembers().stream())
+                        .filter(claim -> isRetagged(claim.volume(), before))
+                        .findFirst()
+                        .orElse(unused.newestUsed());
+        return new PartlyRestoredSet(
+                repaired.etcd(), set, unused, chosen.equals(Optional.of(set)), untagged);
+    }
+
+    private static boolean isRetagged(Volume repaired, Ledger before) {
+        return !before.facts()
+                .volume(repaired.id())
+                .map(Volume::tags)
+                .equals(Optional.of(repaired.tags()));
     }
 
     /** The snapshots of one set are seconds apart, which is not worth a longer outage. */
@@ -90,12 +107,12 @@ public record PartlyRestoredSet(
                 snapshot(),
                 etcd
                         + " would start without the writes in this snapshot, which is later than those that were restored",
-                ("to keep them: %s. To give them up, name each volume, beginning with: fix-tags"
+                ("to keep them: %s --discard-survivors. To give them up, name each volume, next: fix-tags"
                                 + " --volume %s --etcd %s --member %s")
                         .formatted(
                                 restore,
-                                unused.newestUsed().volume().id(),
+                                untagged.volume().id(),
                                 etcd,
-                                CommandWords.quoted(unused.newestUsed().member())));
+                                CommandWords.quoted(untagged.member())));
     }
 }

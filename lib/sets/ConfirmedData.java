@@ -1,5 +1,7 @@
 package sets;
 
+import cluster.OwnTags;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -16,7 +18,6 @@ public final class ConfirmedData {
     /** How long a reset fails the check, and pruning keeps the last data from before it. */
     public static final Duration AFTER_RESET = Duration.ofDays(30);
 
-    private static final String PREFIX = "data-confirmed-";
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
@@ -24,7 +25,7 @@ public final class ConfirmedData {
 
     /** The options with which snapshot-all confirms the present data. */
     public static List<String> options(Instant now) {
-        return List.of("--set", PREFIX + TIME.format(now), "--keep-for", keepFor());
+        return List.of("--set", OwnTags.CONFIRMING_SET + TIME.format(now), "--keep-for", keepFor());
     }
 
     public static String keepFor() {
@@ -34,7 +35,7 @@ public final class ConfirmedData {
     /** When the data was last confirmed. What happened before then is no longer reported. */
     public static Optional<Instant> at(List<SnapshotSet> sets) {
         return sets.stream()
-                .filter(set -> set.set().startsWith(PREFIX))
+                .filter(set -> set.set().startsWith(OwnTags.CONFIRMING_SET))
                 .flatMap(set -> set.oldestStartAt().stream())
                 .max(Instant::compareTo);
     }

@@ -89,8 +89,7 @@ public final class BackupFindings {
         String backups = store.newest().map(newest -> Plural.of(store.backups().size(), "backup") + ", the latest is " + newest
                 + store.newestAt().map(at -> ", " + age(at, now) + " old").orElse("") + laterExport(store)).orElse("no backups");
         boolean isOld = store.newestAt().filter(now.minus(OLD)::isAfter).isPresent();
-        boolean isUnusual = isOld || store.members() == 0;
-        return new Problem(ProblemCode.BACKUPS.word(), isUnusual ? Severity.WARNING : Severity.NOTE, store.etcd(), store.url()
+        return new Problem(ProblemCode.BACKUPS.word(), isOld ? Severity.WARNING : Severity.NOTE, store.etcd(), store.url()
                 + " has " + backups
                 + "; " + spec,
                 store.newest().isEmpty() ? "" : managerCommand(store) + " list-backups");

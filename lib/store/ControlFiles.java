@@ -4,6 +4,7 @@ import aws.Connection;
 
 import cluster.Problem;
 import cluster.Problem.Severity;
+import cluster.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,9 +24,22 @@ public final class ControlFiles {
         for (BackupStore store : stores) {
             BackupFindings.dangers(store, Severity.ERROR)
                     .forEach(danger -> problems.add(danger.asError()));
+            // A damaged file is reported as unread.
+            if (store.members() == 0 && contents.damage().isEmpty()) {
+                problems.add(withoutSpec(store));
+            }
         }
         problems.addAll(Lifecycles.dangers(connection, stores, now, Severity.ERROR));
         return problems;
+    }
+
+    /** The controller then returns early (etcd-manager v3.0.20260707, controller.go, run). */
+    private static Problem withoutSpec(BackupStore store) {
+        return Problem.error(
+                ProblemCode.BACKUPS,
+                store.etcd(),
+                store.url() + " has no spec, so etcd-manager neither takes nor restores backups",
+                "write it as in runbooks/restore-troubleshooting.md, State store problems");
     }
 
     /** The volumes of an etcd cluster can outlast its removal from the spec. */

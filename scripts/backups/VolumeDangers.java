@@ -43,7 +43,8 @@ public record VolumeDangers(Facts facts, Context ops) {
         Instant since = ConfirmedData.at(sets.all()).filter(earliest::isBefore).orElse(earliest);
         for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
-            if (at.filter(since::isBefore).isPresent() && !isDataCompared(sets, at.get())) {
+            if (at.filter(since::isBefore).isPresent()
+                    && !isDataCompared(sets, replacement.last(), at.get())) {
                 reportReset(etcd, replacement.last(), at.get());
                 return;
             }
@@ -51,9 +52,10 @@ public record VolumeDangers(Facts facts, Context ops) {
     }
 
     /** With --inspect, {@link ResetWatch} compares main's new data with the old. */
-    private static boolean isDataCompared(Freshness sets, Instant replacedAt) {
+    private static boolean isDataCompared(Freshness sets, SnapshotSet old, Instant replacedAt) {
         Optional<Instant> latest = sets.counts().flatMap(SnapshotSet::oldestStartAt);
         return sets.etcd().equals(ClusterIdentity.ETCD)
+                && old.verdict() == SnapshotSet.Verdict.RESTORABLE
                 && sets.proof().isRead()
                 && latest.filter(replacedAt::isBefore).isPresent();
     }

@@ -158,7 +158,8 @@ public final class FreshnessCheck {
                 ("%s of %s: its volumes were created empty. A new snapshot set is restorable only"
                                 + " if snapshot-all finds an S3 backup that was taken from them")
                         .formatted(of.etcd(), of.cluster());
-        String hint = "once etcd is up and has taken a backup, run snapshot-all with --state-store";
+        String hint =
+                "once etcd is up and has taken a backup, run snapshot-all with --state-store. Without one, see what verify-quorum-volumes advises";
         ops.report().add(Problem.warning(ProblemCode.MADE_ANEW, of.etcd(), summary, hint));
     }
 }

@@ -25,6 +25,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
         ProblemCode.MARKER_EMPTY,
         ProblemCode.MARKER_EXPIRES,
         ProblemCode.COMMAND_WAITING,
+        ProblemCode.BACKUPS,
         ProblemCode.NEWEST_SET
     };
 

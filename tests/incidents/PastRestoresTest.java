@@ -23,10 +23,13 @@ import support.RestoreFixture;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** What the check says about volumes that were restored or replaced some time ago. */
 class PastRestoresTest {
@@ -221,6 +224,41 @@ class PastRestoresTest {
     }
 
     @Test
+    void a_snapshot_of_the_idle_old_volume_does_not_unsettle_it() {
+        World.Snapshot idle = snapshot(cluster("a").volume(old("main", "a")), daysAgo(1));
+        mustBeHealthy(in(restored("a", 60).plus(idle)).verify());
+    }
+
+    @Test
+    void a_plan_cannot_have_skipped_a_set_that_is_later_than_its_restore() {
+        World ours =
+                restored("a", 5)
+                        .withVolume(
+                                Worlds.id("vol", old("main", "a")),
+                                v ->
+                                        v.tag("etcd-ops/run", "night-1.1")
+                                                .tag("etcd-ops/state", "live"));
+        World world = ours.plus(setOfMain(cluster("a"), 1));
+
+        assertEquals(List.of("NEWEST_SET"), in(world).verify().mustEnd("at_risk", 21).errors());
+    }
+
+    @Test
+    void confirming_the_data_gives_up_a_skipped_set() {
+        in(restored("a", 1).plus(setOfMain(cluster("a"), 1.1))).verify().mustEnd("at_risk", 21);
+
+        tool.snapshotAll("--set", "data-confirmed-1").mustEnd("done", 0);
+
+        mustBeHealthy(tool.verify());
+    }
+
+    private World.Snapshot[] setOfMain(World world, double days) {
+        return Stream.of(Worlds.set("later", world, daysAgo(days)))
+                .filter(snapshot -> snapshot.tags().containsKey("k8s.io/etcd/main"))
+                .toArray(World.Snapshot[]::new);
+    }
+
+    @Test
     void it_is_only_a_note_once_the_restored_volume_has_settled() {
         World.Snapshot later = snapshot(cluster("a").volume(old("main", "a")), daysAgo(90.1));
         World world = withSet(restored("a", 90), 1).plus(later);
@@ -264,10 +302,13 @@ class PastRestoresTest {
                                                 : v);
         Harness.Ran refused = in(world).fixTags("--yes").mustEnd("refused", 20);
         assertEquals("WOULD_WORSEN", refused.errors().get(0), refused.shown());
-        String volume = Worlds.id("vol", old("main", "a"));
-        assertTrue(refused.out().contains("--volume "), refused.shown());
-        tool.fixTags("--volume", volume, "--etcd", "main", "--member", "a", "--yes")
-                .mustEnd("done", 0);
+
+        Set<String> named = new HashSet<>();
+        for (Harness.Ran ran = refused; ran.code() != 0; ran = tool.fixTags("--yes")) {
+            String line = ran.out().replaceFirst("(?s).*next: (fix-tags [^\"]*)\".*", "$1");
+            assertTrue(named.add(line), "it names the same volume again: " + ran.shown());
+            tool.paste(line + " --cluster " + Worlds.CLUSTER + " --yes").mustEnd("done", 0);
+        }
     }
 
     @ParameterizedTest

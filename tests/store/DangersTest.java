@@ -75,6 +75,15 @@ class DangersTest extends BackupFixture {
     }
 
     @Test
+    void a_missing_spec_of_etcd_manager_fails_both_checks() {
+        backUp("PT10M", "own", OWN);
+        world = world.withoutObjects(MARKER.replace("created", "spec"));
+
+        assertEquals(List.of("BACKUPS"), verify().mustEnd("stale", 20).errors());
+        assertEquals(List.of("BACKUPS"), tool().verify().mustEnd("at_risk", 21).errors());
+    }
+
+    @Test
     void an_old_backup_and_a_missing_bucket_show_in_every_short_form() {
         backUp("P329D", "own", OWN);
         assertTrue(verify("--quiet").err().startsWith("Warning: STALE_BACKUP"));
