@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import practice.StateStore;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +82,7 @@ final class BothChecks {
                 continue;
             }
             for (JsonNode next : report.get("next")) {
-                String step = next.asText().replace("s3://BUCKET", StateStore.URL);
+                String step = next.asText();
                 if (step.startsWith("./jbang " + check) && step.contains(" --inspect")) {
                     // EC2 cannot show that blank volumes were filled, so the check must read them.
                     options.put(check, " --inspect");
