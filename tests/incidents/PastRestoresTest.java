@@ -196,11 +196,11 @@ class PastRestoresTest {
         World.Snapshot tagged = snapshot(cluster(members).volume(old("main", "a")), daysAgo(1.1));
         World.Snapshot later = hasTags ? tagged : tagged.tags(Map.of());
         World world = restored(members, 1).plus(later);
-        assertEquals("warning", severityOf(later, in(RestoreFixture.nodesGone(world)).verify()));
+        assertEquals("error", severityOf(later, in(RestoreFixture.nodesGone(world)).verify()));
 
         in(world).snapshotAll();
         Harness.Ran ran = tool.verify();
-        assertEquals("warning", severityOf(later, ran), ran.shown());
+        assertEquals("error", severityOf(later, ran), ran.shown());
         String step = "create-tags --resources " + later.id() + " --tags Key=etcd-ops/given-up,";
         assertTrue(ran.out().contains(step), ran.shown());
 
@@ -220,7 +220,7 @@ class PastRestoresTest {
                 new World.Instance(
                         node.id(), node.zone(), "running", node.rootDevice(), node.tags(), now);
         in(world.plus(later).withInstance(node.id(), any -> next)).snapshotAll();
-        assertEquals("warning", severityOf(later, tool.verify()));
+        assertEquals("error", severityOf(later, tool.verify()));
     }
 
     @Test
@@ -335,7 +335,7 @@ class PastRestoresTest {
         World world = withSet(withStripped(restored("a", 90), "a"), 89);
         in(RestoreFixture.nodesGone(world.withSnapshots(s -> s.tag("etcd-ops/at-rest", "true"))));
         Harness.Ran ran = tool.verify().mustEnd("ambiguous", 20);
-        assertTrue(ran.warnings().contains("NEWEST_SET"), ran.shown());
+        assertTrue(ran.errors().contains("NEWEST_SET"), ran.shown());
     }
 
     @ParameterizedTest
