@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 final class HintRows {
     private static final String PROGRAM =
-            "(?:[A-Z_]+=\\S+ )*"
+            "(?:[A-Z_]+=\\S+ |echo \\S+ \\| )*"
                     + "(?:\\. \\S*commands\\.sh|sh \\S*commands\\.sh|aws|kops|kubectl|etcd-manager-ctl"
                     + "|terraform|(?:\\S*/)?jbang)(?=[ ;]|$)";
 

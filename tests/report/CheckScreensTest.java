@@ -71,6 +71,15 @@ class CheckScreensTest {
     }
 
     @Test
+    void the_command_that_writes_the_marker_stays_on_one_line() {
+        try (Cloud cloud = start(NO_MARKER)) {
+            String screen = Harness.in(cloud).verify("-o", "table", STORE).out();
+
+            assertTrue(screen.contains("| aws s3 cp - " + StateStore.URL), screen);
+        }
+    }
+
+    @Test
     void waiting_goes_on_while_the_data_is_in_danger() {
         try (Cloud cloud = start(NO_MARKER)) {
             Harness.Ran ran = Harness.in(cloud).verify("--wait=1m", STORE).mustEnd("at_risk", 21);
