@@ -71,12 +71,15 @@ enum HarmlessEvent {
             return Routine.takeSet(account);
         }
     },
-    /** It may make verify-snapshots fail, or end the alarm about a deleted cluster. */
+    /** It may make verify-snapshots fail. */
     WEEK_PASSED(Part.VERDICTS) {
-        /** Doubts about a new volume are meant to end once it has been in use for a week. */
+        /**
+         * Doubts about a new volume are meant to end once it has been in use for a week. Without
+         * any volume, a check of the region is meant to forget the cluster (VanishedClusterTest).
+         */
         @Override
         boolean isHarmlessIn(Account account) {
-            return hasNoNewVolume(account);
+            return hasNoNewVolume(account) && !account.world().volumes().isEmpty();
         }
 
         @Override
