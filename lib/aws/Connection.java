@@ -241,9 +241,9 @@ public final class Connection {
                 .apiCallTimeout(CALL));
     }
 
-    /** Asked once: who cannot be told a key's state goes on without. */
+    /** One failed attempt must not fail a check. All of them share one timeout, so that an unreachable KMS hardly delays a restore. */
     KmsClient forKeys() {
-        return client(KmsClient.builder(), "AWS_ENDPOINT_URL_KMS", c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()));
+        return client(KmsClient.builder(), "AWS_ENDPOINT_URL_KMS", c -> c.scheduledExecutorService(AwsCalls.TIMER).apiCallTimeout(ATTEMPT));
     }
 
     /**

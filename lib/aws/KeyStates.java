@@ -52,8 +52,13 @@ public final class KeyStates {
 
     private Optional<String> state(KmsClient kms, String id) {
         try {
-            KeyMetadata key = connection.ask("describing KMS key " + id, () -> kms.describeKey(r -> r.keyId(id)).keyMetadata());
-            return Optional.ofNullable(key).map(KeyMetadata::keyStateAsString);
+            KeyMetadata key = Retries.unthrottled(connection.stop(),
+                    () -> connection.ask("describing KMS key " + id, () -> kms.describeKey(r -> r.keyId(id)).keyMetadata()));
+            Optional<String> state = Optional.ofNullable(key).map(KeyMetadata::keyStateAsString);
+            if (state.isEmpty()) {
+                untold.put(id, "the response has no key state");
+            }
+            return state;
         } catch (AwsFailure failure) {
             if (failure.getCause() instanceof NotFoundException) {
                 return Optional.of("missing");

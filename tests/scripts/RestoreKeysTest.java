@@ -55,6 +55,7 @@ class RestoreKeysTest {
                 })) {
             Harness.Ran ran = new Harness(endpoint.endpoint()).restoreVolume(RESTORE);
             assertEquals(0, ran.code(), ran.err());
+            assertTrue(new Harness(endpoint.endpoint()).verify().errors().contains("UNTOLD"));
         }
     }
 
