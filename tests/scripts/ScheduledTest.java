@@ -91,6 +91,11 @@ class ScheduledTest {
     }
 
     private static LambdaRuntime lambda(Cloud cloud) throws Exception {
+        return lambda(cloud, resources().at("/VerifyFunction/Properties/Environment/Variables/KOPS_STATE_STORE").asText());
+    }
+
+    /** @param store empty for a function without one */
+    private static LambdaRuntime lambda(Cloud cloud, String store) throws Exception {
         Processes.Ended jars = Processes.run(folder, ROOT.resolve("jbang").toString(), "info", "classpath", CLIENT);
         assumeTrue(jars.code() == 0, CLIENT + " cannot be had from a Maven repository");
         Path code = Files.createTempDirectory(folder, "code").resolve("task");
@@ -105,7 +110,7 @@ class ScheduledTest {
         return new LambdaRuntime(jars.out().strip(), code, Map.of("KOPS_CLUSTER_NAME", cluster,
                 "AWS_REGION", Worlds.REGION, "AWS_ACCESS_KEY_ID", "lambda", "AWS_SECRET_ACCESS_KEY", "lambda",
                 "AWS_ENDPOINT_URL", cloud.endpoint().toString(),
-                "KOPS_STATE_STORE", resources().at("/VerifyFunction/Properties/Environment/Variables/KOPS_STATE_STORE").asText()));
+                "KOPS_STATE_STORE", store));
     }
 
     private static String event(String command, String... args) throws IOException {
@@ -125,13 +130,16 @@ class ScheduledTest {
         }
         JsonNode resources = resources("--to-region", "eu-west-1");
         Map<String, String> outcomes = new HashMap<>();
-        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud)) {
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud);
+             LambdaRuntime withoutStore = lambda(cloud, "")) {
             for (JsonNode resource : resources) {
                 if (resource.get("Type").asText().equals("AWS::Scheduler::Schedule")) {
                     JsonNode target = resource.get("Properties").get("Target");
                     String role = target.at("/Arn/Fn::GetAtt/0").asText().replace("Function", "Role");
                     cloud.policy(resources.at("/" + role + "/Properties/Policies/0/PolicyDocument").toString());
-                    LambdaRuntime.Answer answer = lambda.invoke(target.get("Input").asText()
+                    boolean hasStore = resources.get(target.at("/Arn/Fn::GetAtt/0").asText())
+                            .at("/Properties/Environment/Variables").has("KOPS_STATE_STORE");
+                    LambdaRuntime.Answer answer = (hasStore ? lambda : withoutStore).invoke(target.get("Input").asText()
                             .replace("<aws.scheduler.scheduled-time>", "2026-12-18T10:00:00Z"));
                     assertTrue(!answer.isError(), () -> answer + cloud.journal().toString());
                     outcomes.put(answer.body().get("command").asText(), answer.body().get("outcome").asText() + " "
@@ -141,7 +149,7 @@ class ScheduledTest {
             }
             assertEquals(Map.of("snapshot-all", "done 0", "verify-snapshots", "fresh 0", "verify-quorum-volumes", "healthy 0",
                     "prune-snapshots", "unchanged 0", "copy-snapshots", "done 0"), outcomes);
-            assertTrue(lambda.log().contains("\"NewestCopyAge\":") && lambda.log().contains("\"RecoveryDangers\":0"), lambda.log());
+            assertTrue(withoutStore.log().contains("\"NewestCopyAge\":") && lambda.log().contains("\"RecoveryDangers\":0"), lambda.log());
         }
     }
 
@@ -190,7 +198,7 @@ class ScheduledTest {
     void cloudwatch_gets_the_age_of_the_newest_set() throws Exception {
         World world = Worlds.named("three-masters");
         world = world.plus(Worlds.set("s1", world, Instant.now().minus(Duration.ofHours(2))));
-        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud)) {
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick()); LambdaRuntime lambda = lambda(cloud, "")) {
             assertEquals("fresh", lambda.invoke(event("verify-snapshots", "--cluster", C)).body().get("outcome").asText());
             List<String> lines = lambda.log().lines().filter(line -> line.matches("\\{\"_aws\":.*NewestSetAge.*")).toList();
             assertEquals(2, lines.size(), lambda.log());
