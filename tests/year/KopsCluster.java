@@ -64,9 +64,16 @@ final class KopsCluster {
         slots().forEach(slot -> recreate(slot, snapshot.apply(slot)));
     }
 
-    /** The next node is terminated, and the one before it is back. */
+    /**
+     * The next node is terminated, and the one before it is back. Beside a member that has no
+     * volume, or has only just got one, that would cost the quorum, so the update waits.
+     */
     void rollNextNode() {
-        rolled = OptionalInt.of(rolled.orElse(0) + 1);
+        Instant yesterday = cloud.clock().now().minus(1, ChronoUnit.DAYS);
+        boolean isWhole =
+                missing.isEmpty()
+                        && origins.values().stream().allMatch(v -> v.createdAt.isBefore(yesterday));
+        rolled = isWhole ? OptionalInt.of(rolled.orElse(0) + 1) : OptionalInt.empty();
         update();
     }
 
