@@ -414,8 +414,11 @@ class RecoverTest extends RecoverFixture {
                         .map(snapshot -> snapshot.tags().get("etcd-ops/set"))
                         .distinct()
                         .toList();
-        assertEquals(1, kept.size());
-        String sets = "--set " + kept.get(0) + " --not-in " + ran.json().get("new_set").asText();
+        String newSet = ran.json().get("new_set").asText();
+        assertTrue(newSet.startsWith("data-confirmed-") && kept.contains(newSet), kept.toString());
+        List<String> safety = kept.stream().filter(set -> !set.equals(newSet)).toList();
+        assertEquals(1, safety.size());
+        String sets = "--set " + safety.get(0) + " --not-in " + newSet;
         assertTrue(ran.next().get(2).contains(sets), ran.next().toString());
     }
 
