@@ -30,8 +30,8 @@ public final class VolumeUse {
 
     /**
      * Whether the volume is old enough to be taken as used without a sign of that. A snapshot set
-     * from its first week that shows it idle or empty speaks against it. A later one does not,
-     * because nodes may only have been stopped for a night.
+     * from its first week that shows it idle or empty rules that out. A later one does not, because
+     * nodes may only have been stopped for a night.
      */
     static boolean hasSettled(Facts facts, Volume volume) {
         Instant settledAt = volume.createdAt().plus(SnapshotRecord.SETTLED);
