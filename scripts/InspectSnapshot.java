@@ -204,7 +204,12 @@ public final class InspectSnapshot extends ReportingCommand {
     protected Outcome run(Context ops) {
         Request request = new Request(snapshots, Optional.ofNullable(set), files, deep, budget);
         Volumes volumes = new Volumes(ops, request);
-        Exporter exporter = new Exporter(ops, exportOptions, volumes, volumes::cluster);
+        try (Exporter exporter = new Exporter(ops, exportOptions, volumes, volumes::cluster)) {
+            return inspect(ops, request, volumes, exporter);
+        }
+    }
+
+    private Outcome inspect(Context ops, Request request, Volumes volumes, Exporter exporter) {
         LocalReads local = new LocalReads(ops, request, exportOptions, volumes, exporter);
         findings = new Findings(ops, start, exporter);
 

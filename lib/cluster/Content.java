@@ -56,8 +56,13 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
         return end().isAfter(other.end());
     }
 
+    /** Whether the log that would win an election may lack committed writes of the other one, as after a restore. */
     public boolean hasOtherHistoryThan(Content other) {
-        return isOfSameCluster(other) && CopyOrder.historiesDiffer(position, other.position);
+        if (!isOfSameCluster(other) || !position.hasWrites() || !other.position.hasWrites()) {
+            return false;
+        }
+        return !other.isNewerThan(this) && !CopyOrder.includesCommitted(position, other.position)
+                || !isNewerThan(other) && !CopyOrder.includesCommitted(other.position, position);
     }
 
     /** Whether the other data continues this one. */

@@ -1,5 +1,8 @@
 package cluster;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -8,25 +11,32 @@ import java.util.OptionalLong;
  * @param end its last entry of the Raft log
  * @param commit up to this index, a quorum is known to have had the entries
  * @param revision the least revision that it has
- * @param applied the index at which it had exactly that revision. Only a database shows it, because
- *     a member's status is not read at one instant
+ * @param included another copy whose writes it is known to have
  */
 public record Position(
-        RaftPosition end, long commit, OptionalLong revision, OptionalLong applied, Sign sign) {
-    /** What is known about its Raft log. */
-    public enum Sign {
-        NONE,
-        /** The WAL begins with a restore. */
-        RESTORED,
-        /** An etcd has replayed the WAL for an export, and has added a term and a few entries. */
-        EXPORTED,
+        RaftPosition end,
+        long commit,
+        OptionalLong revision,
+        Writes writes,
+        Files files,
+        Optional<Position> included) {
+
+    /** How its database and its WAL belong together. */
+    public enum Files {
+        INTACT,
         /** Only the entries up to the commit can be used. */
-        DAMAGED
+        DAMAGED_WAL,
+        /** The database is from elsewhere, so that the WAL can be far ahead of it. */
+        ROLLED_FORWARD
     }
 
-    /** For a copy whose database was not read. */
+    public Position(RaftPosition end, long commit, OptionalLong revision, Writes writes) {
+        this(end, commit, revision, writes, Files.INTACT, Optional.empty());
+    }
+
+    /** For a copy whose writes were not read. */
     public Position(RaftPosition end, long commit, OptionalLong revision) {
-        this(end, commit, revision, OptionalLong.empty(), Sign.NONE);
+        this(end, commit, revision, Writes.UNREAD);
     }
 
     /** If only the end of a WAL is known. */
@@ -34,52 +44,55 @@ public record Position(
         return new Position(new RaftPosition(term, index), 0, OptionalLong.empty());
     }
 
-    /** For a copy without a WAL, such as a backup. */
-    public static Position committed(RaftPosition end) {
-        return new Position(end, end.index(), OptionalLong.empty());
+    public Position with(Files state) {
+        return new Position(end, commit, revision, writes, state, included);
     }
 
-    /** The same, with what its database shows. */
-    public Position with(long exactRevision, long index) {
-        return new Position(
-                end, commit, OptionalLong.of(exactRevision), OptionalLong.of(index), sign);
+    /** The same WAL, with the database of another reading of its files. */
+    public Position withDatabaseOf(Position other) {
+        return new Position(end, commit, other.revision, other.writes.withWal(writes.wal()));
     }
 
-    /** The same, for a backup that etcd-manager may not have taken. */
-    public Position asExport() {
-        RaftPosition withoutTerm = RaftPosition.withUnknownTerm(index());
-        return new Position(withoutTerm, commit, revision, applied, Sign.EXPORTED);
+    /** It then includes whatever the other one does, even where its own WAL does not reach. */
+    public Position including(Position other) {
+        return new Position(end, commit, revision, writes, files, Optional.of(other));
     }
 
-    boolean hasDamagedWal() {
-        return sign == Sign.DAMAGED;
+    /** Without the entries that a later leader may have replaced. */
+    Position committed() {
+        return new Position(end, commit, revision, writes.withWal(writes.wal(0, commit)))
+                .with(files);
     }
 
     public long index() {
         return end.index();
     }
 
-    /** The most that its revision can be after its last entry. An entry adds at most one. */
-    public OptionalLong highestRevision() {
-        return applied.stream()
-                .map(index -> revision.orElseThrow() + Math.max(0, index() - index))
-                .findFirst();
+    public boolean hasWrites() {
+        return writes.isRead();
     }
 
-    public boolean hasHigherRevisionThan(Position other) {
-        return revision.orElse(0) > other.revision.orElse(Long.MAX_VALUE);
+    /** Whether the member's own database was read, and not only its WAL. */
+    public boolean hasOwnDatabase() {
+        return writes.keys().isPresent() && files != Files.ROLLED_FORWARD;
     }
 
-    /**
-     * Whether its history began with a restore, which keeps the revision and restarts the Raft
-     * index. Otherwise the revision begins at 1 and never overtakes the index.
-     */
-    public boolean isRestored() {
-        return sign == Sign.RESTORED || revision.orElse(0) > applied.orElse(index()) + 1;
+    /** Whether its WAL goes on after the revision. */
+    public boolean hasLaterEntries() {
+        return writes.keys().filter(keys -> keys.applied() < index()).isPresent();
     }
 
-    /** A restore writes entries of term 1, and the first leader has term 2. */
-    boolean hasHadLeader() {
-        return end.term() != 1;
+    /** Empty if none of its last writes shows a time. */
+    public Optional<Instant> lastWriteAt() {
+        return writes.lastWriteAt(lastUsable());
+    }
+
+    /** The entries after this index that etcd would apply. */
+    List<LoggedEntry> usableWal(long after) {
+        return writes.wal(after, lastUsable());
+    }
+
+    private long lastUsable() {
+        return files == Files.DAMAGED_WAL ? commit : Long.MAX_VALUE;
     }
 }

@@ -12,6 +12,7 @@ import image.LogRecords;
 import image.Member;
 import image.Message;
 import image.Revisions;
+import image.WalEntry;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,7 +119,8 @@ final class CommonHistory {
             return;
         }
         for (WalEntry.Write write : entry.writes()) {
-            Optional<Put> put = write.value().map(value -> new Put(write.key(), value));
+            Optional<Put> put =
+                    write.value().map(value -> new Put(write.key(), ByteString.copyFrom(value)));
             put.filter(newest::contains).ifPresent(found -> indexInWal.put(found, entry.index()));
             if (write.changes(revisions)) {
                 unapplied = entry.index();

@@ -11,6 +11,7 @@ import image.ImageFile;
 import image.LogRecords;
 import image.Member;
 import image.Message;
+import image.WalEntry;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,16 +1,21 @@
 package data;
 
+import cluster.LoggedEntry;
 import cluster.RaftPosition;
 
 import image.Copy;
 import image.DatabaseFile;
 import image.Flaw;
+import image.Image;
+import image.ImageFile;
+import image.Log;
 import image.PackedDatabase;
 import image.Revisions;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -99,6 +104,13 @@ public final class JoinedData {
             wal.commitInto(folder, lastIndex(), contents.members());
         }
         return this;
+    }
+
+    /** The entries that etcd must still apply in a folder that was joined. */
+    public static List<LoggedEntry> entriesIn(Path folder) throws IOException {
+        try (ImageFile wal = new ImageFile(CopiedWal.segmentsIn(folder).get(0))) {
+            return Log.of(List.of(new Image(wal)), true).entries();
+        }
     }
 
     /** In an unreadable part, a new leader may have overwritten the entries after the commit. */

@@ -5,11 +5,11 @@
 //SOURCES FileName.java
 //SOURCES JoinedData.java
 //SOURCES KubernetesObject.java
+//SOURCES LocalRecords.java
 //SOURCES MemberFiles.java
 //SOURCES OpenedBackup.java
 //SOURCES RaftSnapshot.java
 //SOURCES WalEnd.java
-//SOURCES WalEntry.java
 //SOURCES WalFile.java
 //SOURCES Workplace.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1

@@ -2,6 +2,8 @@ package image;
 
 import cluster.Position;
 import cluster.RaftPosition;
+import cluster.StoredKeys;
+import cluster.Writes;
 
 import java.time.Instant;
 import java.util.Optional;
@@ -16,8 +18,7 @@ import java.util.OptionalLong;
  * @param writtenAt when the member last wrote
  * @param data without what only etcd-manager minds
  * @param database the file with the newest database, below the folder
- * @param applied up to here this database has the log
- * @param revision of this database
+ * @param place of this database on the volume
  */
 public record Copy(
         String folder,
@@ -26,8 +27,24 @@ public record Copy(
         Optional<Instant> writtenAt,
         Member data,
         String database,
-        long applied,
-        long revision) {
+        Writes writes,
+        FilePlace place) {
+
+    /** Up to here its database has the log. */
+    public long applied() {
+        return writes.keys().map(StoredKeys::applied).orElse(0L);
+    }
+
+    /** Of its database. */
+    public long revision() {
+        return writes.keys().map(StoredKeys::revision).orElse(0L);
+    }
+
+    /** A comparison can then read the records of its database. */
+    Copy readFrom(FilePlace.Opener volume) {
+        Writes readable = writes.readFrom(place.in(volume));
+        return new Copy(folder, token, movedAt, writtenAt, data, database, readable, place);
+    }
 
     public boolean isTrashed() {
         return movedAt.isPresent();
@@ -44,20 +61,23 @@ public record Copy(
      */
     public Position position() {
         if (!hasDatabase()) {
-            return new Position(data.end(), data.commit(), OptionalLong.empty());
+            return new Position(data.end(), data.commit(), OptionalLong.empty(), writes);
         }
+        long applied = applied();
         return new Position(
-                data.lastIndex() >= applied ? data.end() : RaftPosition.withUnknownTerm(applied),
-                Math.max(data.commit(), applied),
-                OptionalLong.of(revision),
-                OptionalLong.of(applied),
-                data.canStart() ? Position.Sign.NONE : Position.Sign.DAMAGED);
+                        data.lastIndex() >= applied
+                                ? data.end()
+                                : RaftPosition.withUnknownTerm(applied),
+                        Math.max(data.commit(), applied),
+                        OptionalLong.of(revision()),
+                        writes)
+                .with(data.canStart() ? Position.Files.INTACT : Position.Files.DAMAGED_WAL);
     }
 
     /** How many entries of the log the database lacks; empty where the log cannot be read. */
     public OptionalLong entriesAfterDatabase() {
         return data.id().isEmpty()
                 ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, data.lastIndex() - applied));
+                : OptionalLong.of(Math.max(0, data.lastIndex() - applied()));
     }
 }

@@ -14,12 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A member's database file, as bbolt writes it (go.etcd.io/bbolt, internal/common/page.go and meta.go). Only etcd's own records
- * are read. Of the keys of the cluster, nothing is read but the revision in the name of the last one.
+ * A member's database file, as bbolt writes it (go.etcd.io/bbolt, internal/common/page.go and meta.go). Each method
+ * reads only the pages that it needs.
  */
 final class Database {
     /** This many bytes hold both meta pages, whatever the page size. */
@@ -114,9 +115,17 @@ final class Database {
 
     /** The revision with which etcd goes on: that of the last key, or of the last compaction where nothing came after it. */
     long revision() {
-        Map<String, byte[]> records = records("meta");
-        long compacted = Math.max(revision(records.get("scheduledCompactRev")), revision(records.get("finishedCompactRev")));
-        return Math.max(Math.max(1, compacted), lastKey());
+        return Math.max(Math.max(1, compacted()), lastKey());
+    }
+
+    /** The revision of the last compaction that has begun. */
+    long compacted() {
+        return Math.max(revision(records("meta").get("scheduledCompactRev")), purged());
+    }
+
+    /** The revision of the last compaction that has ended. */
+    long purged() {
+        return revision(records("meta").get("finishedCompactRev"));
     }
 
     private static long revision(byte[] bytes) {
@@ -193,6 +202,33 @@ final class Database {
         mostPages = (int) meta.pages;
         walk(root, MOST_LEVELS, element -> listener.accept(read(element.key, element.keySize),
                 file.read(element.value, (int) Math.min(element.valueSize, LONGEST_PAGE))));
+    }
+
+    /** Passes on the records of the key-value store up to this name, newest first, until the listener returns false. */
+    void revisionsDownFrom(byte[] last, BiPredicate<byte[], byte[]> listener) {
+        pagesRead = 0;
+        mostPages = (int) meta.pages + MOST_PAGES;
+        Page root = bucket("key");
+        if (root != null) {
+            walkBack(root, MOST_LEVELS, last, listener);
+        }
+    }
+
+    /** A branch has the first name of each child. Returns whether to go on. */
+    private boolean walkBack(Page page, int levels, byte[] last, BiPredicate<byte[], byte[]> listener) {
+        for (int n = page.count - 1; n >= 0; n--) {
+            Element element = page.kind == BRANCH ? branch(page, n) : element(page, n);
+            byte[] name = read(element.key, element.keySize);
+            if (Arrays.compareUnsigned(name, last) > 0) {
+                continue;
+            }
+            boolean goesOn = page.kind == BRANCH ? walkBack(child(page, n, levels), levels - 1, last, listener)
+                    : listener.test(name, file.read(element.value, (int) Math.min(element.valueSize, LONGEST_PAGE)));
+            if (!goesOn) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The types of the active alarms. Each key is an AlarmMember (etcd 3.5.35, api/v3alarm/alarms.go). */

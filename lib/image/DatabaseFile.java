@@ -2,6 +2,9 @@ package image;
 
 import cluster.Position;
 import cluster.RaftPosition;
+import cluster.RecordSource;
+import cluster.StoredKeys;
+import cluster.Writes;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,17 +26,30 @@ import java.util.stream.Collectors;
  * @param applied up to here it has the log
  * @param term of the last entry that it has; 0 where etcd is older than 3.5, and does not say
  * @param members of the cluster
+ * @param store what a comparison needs first
  */
 public record DatabaseFile(
-        long revision, long applied, long term, List<Member.Peer> members, Set<Alarm> alarms) {
+        long revision,
+        long applied,
+        long term,
+        List<Member.Peer> members,
+        Set<Alarm> alarms,
+        StoredKeys store) {
     /** A database keeps its alarms through a backup and a restore. */
     public enum Alarm {
         NOSPACE,
         CORRUPT
     }
 
-    public Position position() {
-        return Position.committed(new RaftPosition(term, applied)).with(revision, applied);
+    /**
+     * @param older reads the records before the last ones
+     */
+    public Position position(RecordSource older) {
+        return new Position(
+                new RaftPosition(term, applied),
+                applied,
+                OptionalLong.of(revision),
+                Writes.ofDatabase(store, older));
     }
 
     /**
@@ -44,6 +61,7 @@ public record DatabaseFile(
         try (ImageFile source = new ImageFile(file)) {
             Database database = Database.of(new Image(source));
             database.check();
+            StoredRecords records = new StoredRecords(database);
             return new DatabaseFile(
                     database.revision(),
                     database.consistentIndex(),
@@ -51,7 +69,8 @@ public record DatabaseFile(
                     MemberData.peers(database),
                     database.alarms().stream()
                             .map(type -> type == 1 ? Alarm.NOSPACE : Alarm.CORRUPT)
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()),
+                    records.keys(database.consistentIndex(), records.tail()));
         }
     }
 

@@ -48,6 +48,12 @@ public record Inspected(String resource, Optional<String> taggedEtcd, Optional<S
         return new Inspected(resource, taggedEtcd, taggedMember, copy.data(), List.of(copy), isDeep, blocks);
     }
 
+    /** A comparison can then read the records of its databases. */
+    public Inspected readFrom(FilePlace.Opener volume) {
+        List<Copy> readable = copies.stream().map(copy -> copy.readFrom(volume)).toList();
+        return new Inspected(resource, taggedEtcd, taggedMember, data, readable, isDeep, blocks);
+    }
+
     /** The copy that etcd-manager would start. */
     public Optional<Copy> activeCopy() {
         return copies.stream().filter(copy -> !copy.isTrashed() && copy.token().equals(data.token())).findFirst();

@@ -141,7 +141,7 @@ public final class Inspection {
                 if (i != null) {
                     InspectionReport.problems(i).forEach(report::add);
                     all.add(new Inspected(volume.id(), Optional.of(etcd.etcd()), Optional.of(etcd.tagged().get(volume)), i.data(),
-                            i.isDeep(), i.blocks()));
+                            i.copies(), i.isDeep(), i.blocks()));
                 }
             });
             contents.putAll(Judged.of(etcd.etcd(), all).contents());
@@ -174,7 +174,7 @@ public final class Inspection {
         Map<String, Content> contents = new HashMap<>();
         for (String id : untagged(judged)) {
             for (Inspected i : read(Optional.ofNullable(newest.get(id)).stream().toList())) {
-                Inspected ofVolume = new Inspected(id, Optional.empty(), Optional.empty(), i.data(), i.isDeep(), i.blocks());
+                Inspected ofVolume = new Inspected(id, Optional.empty(), Optional.empty(), i.data(), i.copies(), i.isDeep(), i.blocks());
                 contents.putAll(Judged.of("", List.of(ofVolume)).contents());
             }
         }
@@ -218,7 +218,8 @@ public final class Inspection {
 
     /** Takes what an earlier run has read. */
     public void add(Inspected snapshot) {
-        read.putIfAbsent(snapshot.resource(), snapshot);
+        read.computeIfAbsent(snapshot.resource(), id -> snapshot.readFrom(
+                reading -> SnapshotReader.opener(connection, id, Integer.MAX_VALUE, console).open(reading)));
     }
 
     /** The failure after which no further snapshot was read. */

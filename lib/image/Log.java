@@ -1,7 +1,9 @@
 package image;
 
+import cluster.LoggedEntry;
 import cluster.Position;
 import cluster.RaftPosition;
+import cluster.Writes;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +20,7 @@ import java.util.OptionalLong;
  * @param firstIndex of the files that were read; 0 where the whole log was
  * @param unbrokenAfter no entry after this one is missing, as far as these files tell
  * @param snapshots the entries at which the member could begin, in the order of the log
- * @param beginsWithRestore whether the files that were read show it
+ * @param entries the last ones in the files that were read
  * @param damage why the log ends here, though it went on; empty where it is whole
  */
 public record Log(
@@ -31,7 +33,7 @@ public record Log(
         long firstIndex,
         long unbrokenAfter,
         List<Long> snapshots,
-        boolean beginsWithRestore,
+        List<LoggedEntry> entries,
         String damage) {
 
     /**
@@ -71,12 +73,12 @@ public record Log(
      * @param revision the least that the member is known to have
      */
     public Position position(OptionalLong revision) {
-        Position.Sign sign = beginsWithRestore ? Position.Sign.RESTORED : Position.Sign.NONE;
-        return new Position(end(), commit, revision, OptionalLong.empty(), sign);
+        return new Position(end(), commit, revision, Writes.ofWal(entries));
     }
 
     private static final class Reader implements LogRecords.Listener {
         private final List<RaftPosition> snapshots = new ArrayList<>();
+        private final LoggedWrites writes = new LoggedWrites();
         private RaftPosition last = new RaftPosition(0, 0);
         private long first;
         private long unbrokenAfter;
@@ -100,6 +102,7 @@ public record Log(
                         unbrokenAfter = entry.index() - 1;
                     }
                     last = entry;
+                    writes.add(data);
                     first = first == 0 ? last.index() : first;
                 }
                 case LogRecords.STATE -> {
@@ -138,8 +141,7 @@ public record Log(
                     from,
                     unbrokenAfter,
                     snapshots.stream().map(RaftPosition::index).toList(),
-                    // A restore takes a Raft snapshot before the first election.
-                    snapshots.stream().anyMatch(snapshot -> snapshot.term() == 1),
+                    writes.endingAt(end.index()),
                     damage);
         }
     }

@@ -1,5 +1,10 @@
 package image;
 
+import cluster.LoggedEntry;
+import cluster.RecordSource;
+import cluster.StoredKeys;
+import cluster.Writes;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -30,6 +35,11 @@ final class MemberData {
      */
     private static final long IN_FLIGHT = 500;
 
+    /**
+     * So many are kept of the entries that the database has. They anchor a WAL that is read alone.
+     */
+    private static final long APPLIED_ENTRIES = 2000;
+
     private final Ext4 volume;
     private final String folder;
     private final boolean deep;
@@ -45,7 +55,7 @@ final class MemberData {
     private Optional<Stored> newer = Optional.empty();
     private List<Peer> peers = List.of();
     private String clusterVersion = "";
-    private Stored served = new Stored("", 0, 0);
+    private Stored served = Stored.NONE;
     private long snapshot;
     private long databaseBytes;
     private long usedBytes;
@@ -54,9 +64,27 @@ final class MemberData {
      * A database of the member.
      *
      * @param file below the folder; empty where there is none
-     * @param applied up to here it has the log
      */
-    record Stored(String file, long applied, long revision) {}
+    record Stored(String file, StoredKeys keys, FilePlace place) {
+        static final Stored NONE =
+                new Stored("", new StoredKeys(0, 0, 0, 0, List.of()), FilePlace.NONE);
+
+        /**
+         * @param applied up to here it has the log
+         */
+        static Stored of(String file, Content content, Database database, long applied) {
+            StoredKeys keys = new StoredRecords(database).keys(applied, List.of());
+            return new Stored(file, keys, FilePlace.of(content));
+        }
+
+        long applied() {
+            return keys.applied();
+        }
+
+        long revision() {
+            return keys.revision();
+        }
+    }
 
     private MemberData(Ext4 volume, String folder, EtcdVersion version, boolean deep) {
         this.volume = volume;
@@ -178,7 +206,7 @@ final class MemberData {
         clusterVersion =
                 text(database.records("cluster").getOrDefault("clusterVersion", new byte[0]));
         long applied = Math.max(database.consistentIndex(), written < snapshot ? snapshot : 0);
-        served = new Stored(name, applied, database.revision());
+        served = Stored.of(name, content, database, applied);
         if (!database.hasBothMetas()) {
             findings.add(
                     new Finding(
@@ -192,7 +220,7 @@ final class MemberData {
                             .filter(other -> hex(other) <= written)
                             .reduce((older, last) -> last)
                             .flatMap(this::received)
-                            .filter(other -> other.revision > served.revision);
+                            .filter(other -> other.revision() > served.revision());
         }
         if (hasGapAfterDatabase()) {
             String why = "the WAL lacks entries up to " + read.get().unbrokenAfter();
@@ -213,7 +241,7 @@ final class MemberData {
 
     private boolean hasGapAfterDatabase() {
         return !served.file.isEmpty()
-                && read.filter(wal -> wal.unbrokenAfter() > served.applied).isPresent();
+                && read.filter(wal -> wal.unbrokenAfter() > served.applied()).isPresent();
     }
 
     /** The entry at which etcd begins. */
@@ -250,13 +278,26 @@ final class MemberData {
 
     private Optional<Stored> received(String name) {
         return volume.file(folder + "/snap/" + name)
-                .map(Database::of)
                 .map(
-                        database ->
-                                new Stored(
-                                        "snap/" + name,
-                                        Math.max(hex(name), database.consistentIndex()),
-                                        database.revision()));
+                        content -> {
+                            Database database = Database.of(content);
+                            long applied = Math.max(hex(name), database.consistentIndex());
+                            return Stored.of("snap/" + name, content, database, applied);
+                        });
+    }
+
+    /** Those of its newest database, and of the end of its WAL. */
+    Writes writes() {
+        Stored newest = newer.orElse(served);
+        List<LoggedEntry> entries = read.map(Log::entries).orElse(List.of());
+        if (newest.file.isEmpty()) {
+            return Writes.ofWal(entries);
+        }
+        return Writes.ofDatabase(newest.keys, RecordSource.NONE)
+                .withWal(
+                        entries.stream()
+                                .filter(entry -> entry.index() > newest.applied() - APPLIED_ENTRIES)
+                                .toList());
     }
 
     static List<Peer> peers(Database database) {
@@ -298,11 +339,11 @@ final class MemberData {
                 peers,
                 read.map(Log::term).orElse(0L),
                 // No entry after a gap can be applied.
-                hasGapAfterDatabase() ? served.applied : read.map(Log::commit).orElse(0L),
+                hasGapAfterDatabase() ? served.applied() : read.map(Log::commit).orElse(0L),
                 read.map(Log::lastTerm).orElse(0L),
                 read.map(Log::lastIndex).orElse(0L),
                 snapshot,
-                served.revision,
+                served.revision(),
                 version.isKnown() ? version.text() : clusterVersion,
                 token,
                 isQuarantined,

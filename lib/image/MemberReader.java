@@ -188,7 +188,7 @@ public final class MemberReader {
                 writtenAt,
                 member,
                 newest.file(),
-                newest.applied(),
-                newest.revision());
+                data.writes(),
+                newest.place());
     }
 }

@@ -1,5 +1,8 @@
 package image;
 
+import cluster.RecordSource;
+import cluster.StoredWrite;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -7,6 +10,8 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -67,16 +72,31 @@ public final class Revisions {
                 .getLeastSignificantBits();
     }
 
+    /** Reads the records that a comparison asks for, as a {@link RecordSource} does. */
+    public static List<StoredWrite> read(Path file, List<StoredWrite.Revision> bounds, int count)
+            throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            return new StoredRecords(Database.of(new Unbuffered(channel, channel.size())))
+                    .read(bounds, count);
+        }
+    }
+
     private void take(byte[] name, byte[] stored) {
-        boolean isDeletion = name.length == NAME_LENGTH + 1 && name[NAME_LENGTH] == 't';
-        boolean isWellFormed =
-                (isDeletion || name.length == NAME_LENGTH) && name[Long.BYTES] == '_';
-        if (!isWellFormed || Arrays.compareUnsigned(previous, name) >= 0) {
+        if (Arrays.compareUnsigned(previous, name) >= 0) {
             throw Flaw.damaged("the database has an invalid revision");
         }
         previous = name;
+        parse(name, stored).ifPresent(listener);
+    }
+
+    /** Empty for the record that a revision bump leaves. */
+    static Optional<Revision> parse(byte[] name, byte[] stored) {
+        boolean isDeletion = name.length == NAME_LENGTH + 1 && name[NAME_LENGTH] == 't';
+        if (!isDeletion && name.length != NAME_LENGTH || name[Long.BYTES] != '_') {
+            throw Flaw.damaged("the database has an invalid revision");
+        }
         if (stored.length == 0) {
-            return; // A revision bump leaves such a record.
+            return Optional.empty();
         }
         long number = ByteBuffer.wrap(name).getLong();
         Message pair = new Message(stored);
@@ -84,7 +104,7 @@ public final class Revisions {
         if (key.isEmpty() || !isDeletion && pair.number(3) != number) {
             throw Flaw.damaged("the database has an invalid record at revision " + number);
         }
-        listener.accept(
+        return Optional.of(
                 new Revision(
                         number, key, pair.number(2), pair.number(4), pair.bytes(5), isDeletion));
     }

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import aws.AwsFailure;
 import aws.Connection;
 import aws.Pages;
 import aws.SignedReads;
@@ -48,6 +49,8 @@ public final class SnapshotReader implements AutoCloseable {
     private static final int MOST_BLOCKS = 1 << 18;
     /** A look fetches about so many, whatever the size of the database. */
     private static final int USUAL = 105;
+    /** Comparisons fetch at most so many more blocks of a snapshot, and then cannot tell. */
+    private static final int MOST_COMPARED = 600;
     private static final byte[] UNWRITTEN = new byte[Image.BLOCK];
 
     private final Connection connection;
@@ -115,7 +118,25 @@ public final class SnapshotReader implements AutoCloseable {
         bar.done();
         console.routine("Read " + snapshot.id() + ": " + Plural.of(fetched, "block"));
         SnapshotRecord record = SnapshotRecord.of(snapshot);
-        return new Inspected(snapshot.id(), record.etcd(), record.member(), found.member(), found.copies(), all, fetched);
+        return new Inspected(snapshot.id(), record.etcd(), record.member(), found.member(), found.copies(), all, fetched)
+                .readFrom(opener(connection, snapshot.id(), budget - fetched, console));
+    }
+
+    /** For the few records that a comparison reads. If AWS fails, the comparison cannot tell. */
+    static FilePlace.Opener opener(Connection connection, String snapshot, int budget, Console console) {
+        AtomicInteger left = new AtomicInteger(Math.min(budget, MOST_COMPARED));
+        return reading -> {
+            SnapshotReader reader = new SnapshotReader(connection, left.get(), false, console.quiet());
+            try (reader) {
+                reading.accept(new Image(reader.of(snapshot)));
+                return true;
+            } catch (AwsFailure failure) {
+                console.err().println("WARNING: " + snapshot + " was not compared: " + failure.getMessage());
+                return false;
+            } finally {
+                left.addAndGet(-reader.fetched.get());
+            }
+        };
     }
 
     private static MemberReader.Found unread(String why) {

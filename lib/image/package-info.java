@@ -8,6 +8,7 @@
 //SOURCES EtcdVersion.java
 //SOURCES Ext4.java
 //SOURCES Ext4File.java
+//SOURCES FilePlace.java
 //SOURCES Flaw.java
 //SOURCES Image.java
 //SOURCES ImageFile.java
@@ -20,6 +21,7 @@
 //SOURCES KubeSystem.java
 //SOURCES Log.java
 //SOURCES LogRecords.java
+//SOURCES LoggedWrites.java
 //SOURCES Member.java
 //SOURCES MemberData.java
 //SOURCES MemberReader.java
@@ -28,8 +30,11 @@
 //SOURCES Revisions.java
 //SOURCES SnapshotReader.java
 //SOURCES StartOrder.java
+//SOURCES StoredRecords.java
 //SOURCES StrayFiles.java
 //SOURCES Superblock.java
+//SOURCES WalEntry.java
+//SOURCES WriteTime.java
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23

@@ -1,8 +1,12 @@
 package restoretest;
 
+import cluster.Write;
+
 import data.KubernetesObject;
 
 import etcd.MemberClient;
+
+import image.WriteTime;
 
 import java.io.IOException;
 import java.time.Instant;
@@ -33,14 +37,14 @@ public record ServedKeys(
                     count.incrementAndGet();
                     KubernetesObject.of(key)
                             .ifPresent(object -> objects.merge(object.kind(), 1L, Long::sum));
-                    if (key.startsWith(LeaseTime.PREFIX)) {
+                    if (Write.Kind.of(key) == Write.Kind.LEASE) {
                         leases.put(written, key);
                     }
                 });
         Optional<Instant> renewed =
                 leases.isEmpty()
                         ? Optional.empty()
-                        : LeaseTime.of(client.value(leases.lastEntry().getValue()));
+                        : WriteTime.of(client.value(leases.lastEntry().getValue()));
         return new ServedKeys(count.get(), objects, renewed, List.copyOf(client.alarms()));
     }
 }

@@ -1,5 +1,4 @@
 //SOURCES BackupStart.java
-//SOURCES LeaseTime.java
 //SOURCES Proof.java
 //SOURCES RestoreTestRunner.java
 //SOURCES ServedKeys.java

@@ -75,7 +75,7 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
         }
         for (Content survivor : survivors) {
             if (contents.values().stream().anyMatch(survivor::hasOtherHistoryThan)) {
-                return mixed(set, "the revision and Raft index of a surviving volume do not fit the snapshot, as after a restore");
+                return mixed(set, "the data of a surviving volume is not known to be of the snapshot's history, as after a restore");
             }
             if (Holdings.isDropped(survivor, contents.values())) {
                 return mixed(set, "a surviving volume belongs to a member that was replaced before the snapshot");

@@ -1,7 +1,10 @@
 package scripts.export;
 
+import cluster.RecordSource;
+
 import image.Copy;
 import image.DatabaseFile;
+import image.FilePlace;
 import image.Inspected;
 import image.Member;
 
@@ -34,7 +37,8 @@ public record BackupPlace(String location, Optional<String> etcd, Optional<Insta
     }
 
     /** The backup as a copy. Its members tell whether one of the volumes is of the same cluster. */
-    Inspected with(DatabaseFile contents, String version, List<FoundCopy> volumes) {
+    Inspected with(
+            DatabaseFile contents, RecordSource records, String version, List<FoundCopy> volumes) {
         List<String> members = contents.members().stream().map(Member.Peer::id).sorted().toList();
         String cluster =
                 volumes.stream()
@@ -51,8 +55,8 @@ public record BackupPlace(String location, Optional<String> etcd, Optional<Insta
                         takenAt,
                         data,
                         BackupFiles.DATA,
-                        contents.applied(),
-                        contents.revision());
+                        contents.position(records).writes(),
+                        FilePlace.NONE);
         return new Inspected(location, etcd, Optional.empty(), data, List.of(copy), true, 0);
     }
 }

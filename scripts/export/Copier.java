@@ -35,7 +35,8 @@ import java.util.function.Supplier;
  * @param connection is not made for files
  * @param logged the backups that the log has named; a comparison reads each of them again
  */
-public record Copier(Workplace here, Supplier<Connection> connection, Set<String> logged) {
+public record Copier(
+        Workplace here, Supplier<Connection> connection, Set<String> logged, KeptBackups kept) {
     /** What is done with the data before it is deleted. */
     interface Use<T> {
         T of(CopiedData data) throws IOException;

@@ -1,6 +1,5 @@
 package scripts.export;
 
-import cluster.CopyOrder;
 import cluster.Plural;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -47,10 +46,12 @@ public final class CopyList {
         return unread;
     }
 
-    /** Empty if it has another history than the newest copy of its cluster. */
+    /** Empty unless the newest copy of its cluster is known to include it. */
     private OptionalLong behind(FoundCopy found) {
         FoundCopy newest = copies.stream().filter(found::isOfSameCluster).findFirst().orElseThrow();
-        return CopyOrder.entriesBehind(found.position(), newest.position());
+        return newest.includes(found)
+                ? OptionalLong.of(found.entriesBehind(newest))
+                : OptionalLong.empty();
     }
 
     /** Compares the keys of each copy with those of the newest copy of the same cluster. */
@@ -122,7 +123,7 @@ public final class CopyList {
             }
             OptionalLong behind = behind(found);
             if (behind.isEmpty()) {
-                lines.add("      from another history than the newest copy, as after a restore");
+                lines.add("      may have writes that the newest copy lacks, as after a restore");
             } else if (behind.getAsLong() > 0) {
                 String entries = Plural.of(behind.getAsLong(), "entry");
                 lines.add("      " + entries + " behind the newest WAL");

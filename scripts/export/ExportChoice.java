@@ -24,8 +24,13 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
     /**
      * @param omissions what other copies may have in addition
      * @param backups those of the same cluster in S3
+     * @param rivals the copies that it is neither known to include, nor to be written after
      */
-    record Chosen(FoundCopy copy, List<Omission> omissions, List<FoundCopy> backups) {
+    record Chosen(
+            FoundCopy copy,
+            List<Omission> omissions,
+            List<FoundCopy> backups,
+            List<FoundCopy> rivals) {
         /**
          * The backup to restore instead of the export.
          *
@@ -33,8 +38,11 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
          */
         Optional<FoundCopy> newerBackup(long revision) {
             return backups.stream()
-                    .filter(backup -> backup.copy().revision() > revision)
-                    .filter(backup -> !copy.supersedes(backup))
+                    .filter(
+                            backup ->
+                                    backup.isPreferredTo(copy)
+                                            || copy.includes(backup)
+                                                    && backup.copy().revision() > revision)
                     .findFirst();
         }
     }
@@ -75,9 +83,14 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
                 list.copies().stream()
                         .filter(other -> other.isInS3() && other.isOfSameCluster(copy))
                         .toList();
-        List<FoundCopy> rivals = new ArrayList<>(volumes);
-        rivals.addAll(backups);
-        return new Chosen(copy, Omission.besides(copy, rivals, list.unread()), backups);
+        List<FoundCopy> others = new ArrayList<>(volumes);
+        others.addAll(backups);
+        List<FoundCopy> rivals =
+                volumes.stream()
+                        .filter(other -> other.isOfSameCluster(copy) && other.copy().hasDatabase())
+                        .filter(other -> !copy.includes(other) && !copy.isPreferredTo(other))
+                        .toList();
+        return new Chosen(copy, Omission.besides(copy, others, list.unread()), backups, rivals);
     }
 
     /** Why the chosen copies cannot be exported. */
@@ -106,6 +119,21 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
                             + moved.orElse("");
             problems.add(Problem.error(ProblemCode.COPY_UNCLEAR, copy.in().resource(), why));
         }
+        for (Chosen chosen : newest.values()) {
+            if (!chosen.rivals.isEmpty()) {
+                problems.add(undecided(chosen.copy));
+                chosen.rivals.forEach(rival -> problems.add(undecided(rival)));
+            }
+        }
         return problems;
+    }
+
+    private static Problem undecided(FoundCopy copy) {
+        return Problem.error(
+                ProblemCode.COPY_UNCLEAR,
+                copy.in().resource(),
+                "%s (%s) may have writes that another copy lacks, and the data does not show which was written last"
+                        .formatted(copy.folder(), copy.standing()),
+                "name only the snapshots of the history that you want");
     }
 }

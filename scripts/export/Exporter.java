@@ -56,7 +56,7 @@ import java.util.stream.Stream;
  * Finds a cluster's S3 backups, and with --export writes the newest data as a backup that
  * etcd-manager restores.
  */
-public final class Exporter {
+public final class Exporter implements AutoCloseable {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -68,6 +68,7 @@ public final class Exporter {
     private final Supplier<String> cluster;
     private final List<Exported> exports = new ArrayList<>();
     private final Set<String> loggedBackups = new HashSet<>();
+    private final KeptBackups keptBackups = new KeptBackups();
 
     /** The backup stores of the cluster, by etcd cluster. */
     private final Map<String, BackupStore> found = new TreeMap<>();
@@ -89,6 +90,15 @@ public final class Exporter {
         this.cluster = cluster;
     }
 
+    @Override
+    public void close() {
+        try {
+            keptBackups.close();
+        } catch (IOException left) {
+            ops.say("WARNING: " + left.getMessage());
+        }
+    }
+
     private Path temporary() {
         return PrivateFolder.parent(ops.console().env());
     }
@@ -104,7 +114,7 @@ public final class Exporter {
 
     /** Brings the data of a copy onto this machine. */
     public Copier copier() {
-        return new Copier(here(), () -> ops.session().connection(), loggedBackups);
+        return new Copier(here(), () -> ops.session().connection(), loggedBackups, keptBackups);
     }
 
     /**
@@ -269,12 +279,11 @@ public final class Exporter {
 
     private Problem newer(FoundCopy backup, Exported exported) {
         String why =
-                "the backup is at revision "
-                        + backup.copy().revision()
-                        + ", but the export of "
-                        + exported.from().place()
-                        + " is at revision "
-                        + exported.revision();
+                "the backup (revision %d) has later writes than the export of %s (revision %d)"
+                        .formatted(
+                                backup.copy().revision(),
+                                exported.from().place(),
+                                exported.revision());
         String url = backup.in().resource();
         return new Problem(
                 ProblemCode.BACKUP_NEWER.word(),

@@ -1,13 +1,14 @@
 package scripts.export;
 
 import cluster.CopyOrder;
-import cluster.Position;
 
 import data.FileName;
 
 import image.Copy;
 import image.Inspected;
 import image.Member;
+
+import report.Report;
 
 import store.BackupFiles;
 import store.BackupStore;
@@ -73,36 +74,14 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
         return newestFirst(all);
     }
 
-    /** Not a sort, because the copies of one cluster are ordered only in part. */
     private static List<FoundCopy> newestFirst(List<FoundCopy> all) {
-        List<FoundCopy> left = new ArrayList<>(all);
-        left.sort(
+        List<FoundCopy> sorted = new ArrayList<>(all);
+        sorted.sort(
                 Comparator.comparing((FoundCopy found) -> found.newestWrite(all), BY_TIME)
                         .thenComparing(FoundCopy::cluster)
                         .reversed()
                         .thenComparing(MOST_USEFUL_FIRST));
-        List<FoundCopy> ordered = new ArrayList<>();
-        while (!left.isEmpty()) {
-            FoundCopy newest =
-                    newestOf(left.stream().filter(left.get(0)::isOfSameCluster).toList());
-            left.remove(newest);
-            ordered.add(newest);
-        }
-        return ordered;
-    }
-
-    /** A copy can win by its time over another history, and yet lag behind in its own. */
-    private static FoundCopy newestOf(List<FoundCopy> ofOneCluster) {
-        FoundCopy latest = ofOneCluster.stream().reduce(FoundCopy::preferred).orElseThrow();
-        return ofOneCluster.stream().filter(latest::isBehind).reduce(latest, FoundCopy::preferred);
-    }
-
-    private static FoundCopy preferred(FoundCopy one, FoundCopy other) {
-        return other.isPreferredTo(one) ? other : one;
-    }
-
-    private boolean isBehind(FoundCopy other) {
-        return CopyOrder.of(position(), other.position()) == CopyOrder.IS_INCLUDED;
+        return CopyOrder.bestFirst(sorted, FoundCopy::isPreferredTo);
     }
 
     /** The name comes from a tag, and becomes the folder of an export, locally or in S3. */
@@ -110,34 +89,45 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
         return in.etcd().filter(FileName::isPlain);
     }
 
-    Position position() {
-        String name = in.resource().replace("/" + BackupFiles.DATA, "");
-        boolean isExport = isBackup() && BackupStore.isExport(name);
-        return isExport ? copy.position().asExport() : copy.position();
+    private boolean isExport() {
+        return isBackup()
+                && BackupStore.isExport(in.resource().replace("/" + BackupFiles.DATA, ""));
     }
 
-    private boolean isPreferredTo(FoundCopy other) {
-        return supersedes(other)
-                || !other.supersedes(this) && CopyOrder.isPreferred(position(), other.position());
+    boolean isPreferredTo(FoundCopy other) {
+        return isOfSameCluster(other)
+                && CopyOrder.isPreferred(copy.position(), other.copy.position());
     }
 
-    /**
-     * After a restore of older data, only the time shows which history was discarded. A restart
-     * changes that time too, so it does not count for a stale member, or one that has never served.
-     */
-    boolean supersedes(FoundCopy other) {
-        Position own = position();
-        Position its = other.position();
-        boolean hasGoneBack =
-                CopyOrder.hasServedSinceRestore(own, its)
-                        || CopyOrder.hasServedSinceGoBack(own, its);
-        boolean hasGoneFurther = hasOtherHistoryThan(other) && own.hasHigherRevisionThan(its);
-        return (hasGoneBack || hasGoneFurther) && writtenAt().isAfter(other.writtenAt());
+    /** For a copy of the same cluster, like the next. */
+    boolean includes(FoundCopy other) {
+        return equals(other) || CopyOrder.includes(copy.position(), other.copy.position());
     }
 
-    /** For a copy of the same cluster. */
+    /** Whether each is known to have writes that the other lacks. */
     boolean hasOtherHistoryThan(FoundCopy other) {
-        return CopyOrder.historiesDiffer(position(), other.position());
+        return CopyOrder.of(copy.position(), other.copy.position()) == CopyOrder.LACKS
+                && CopyOrder.of(other.copy.position(), copy.position()) == CopyOrder.LACKS;
+    }
+
+    /** For a copy that includes it. The etcd of an export adds entries of its own. */
+    long entriesBehind(FoundCopy other) {
+        if (includes(other)) {
+            return 0;
+        }
+        long entries = other.copy.position().index() - copy.position().index();
+        long writes = other.copy.revision() - copy.revision();
+        return Math.max(1, other.isExport() ? writes : entries);
+    }
+
+    /** Its revision, and the time that its data shows. */
+    String standing() {
+        String time =
+                copy.position()
+                        .lastWriteAt()
+                        .map(at -> "last written " + Report.second(at))
+                        .orElse("time of the last write unknown");
+        return "revision " + copy.revision() + ", " + time;
     }
 
     private static String place(Inspected in, Copy copy) {

@@ -3,6 +3,7 @@ package scripts.export;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.RecordSource;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -82,7 +83,8 @@ public final class NamedBackups {
         if (starts) {
             BackupStart.run(folder, new EtcdVersion(version), summary, copier.here());
         }
-        Inspected copy = place.with(summary.database(), version, volumes);
+        RecordSource records = copier.kept().keep(opened, folder);
+        Inspected copy = place.with(summary.database(), records, version, volumes);
         return new Checked(place, Optional.of(copy), summary.keys(), starts, "");
     }
 

@@ -1,14 +1,9 @@
 package scripts.export;
 
-import cluster.CopyOrder;
-
 import image.Inspected;
-
-import report.Report;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -35,10 +30,15 @@ record Omission(OptionalLong entries, String why, String remedy) {
             FoundCopy chosen, List<FoundCopy> copies, List<Inspected> unread) {
         List<FoundCopy> others =
                 copies.stream()
-                        .filter(other -> !other.equals(chosen) && other.isOfSameCluster(chosen))
+                        .filter(other -> other.isOfSameCluster(chosen) && !chosen.includes(other))
                         .toList();
         List<Omission> all = new ArrayList<>();
-        laterWal(chosen, others).ifPresent(all::add);
+        // A backup that is ahead is restored instead, so it is no omission.
+        others.stream()
+                .filter(other -> !other.isBackup() || !other.includes(chosen))
+                .filter(other -> !chosen.hasOtherHistoryThan(other))
+                .findFirst()
+                .ifPresent(other -> all.add(laterWrites(chosen, other)));
         others.stream()
                 .filter(chosen::hasOtherHistoryThan)
                 .findFirst()
@@ -49,33 +49,18 @@ record Omission(OptionalLong entries, String why, String remedy) {
         return all;
     }
 
-    /** A backup that is ahead is restored instead, so it is no omission. */
-    private static Optional<Omission> laterWal(FoundCopy chosen, List<FoundCopy> others) {
-        return others.stream()
-                .filter(other -> !other.isBackup() && !chosen.hasOtherHistoryThan(other))
-                .filter(
-                        other ->
-                                CopyOrder.of(chosen.position(), other.position())
-                                        != CopyOrder.INCLUDES)
-                .findFirst()
-                .map(other -> laterWal(chosen, other));
-    }
-
-    private static Omission laterWal(FoundCopy chosen, FoundCopy other) {
-        long behind = CopyOrder.entriesBehind(chosen.position(), other.position()).orElse(0);
-        if (behind > 0 && !other.copy().hasDatabase()) {
-            return of(behind, "the member with the newest WAL has no readable database", "");
+    private static Omission laterWrites(FoundCopy chosen, FoundCopy other) {
+        if (other.includes(chosen) && !other.copy().hasDatabase()) {
+            String why = "the member with the newest WAL has no readable database";
+            return of(chosen.entriesBehind(other), why, "");
         }
         return unknown(other.place() + " may have later writes", "");
     }
 
     private static Omission otherHistory(FoundCopy other) {
         return unknown(
-                "%s (revision %d, last written %s) has another history, as after etcdctl snapshot restore"
-                        .formatted(
-                                other.place(),
-                                other.copy().revision(),
-                                Report.second(other.writtenAt())),
+                "%s (%s) has another history, as after etcdctl snapshot restore"
+                        .formatted(other.place(), other.standing()),
                 "to export another history, name only its snapshots");
     }
 

@@ -4,11 +4,13 @@ import aws.AwsFailure;
 
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.RecordSource;
 
 import data.OpenedBackup;
 
 import etcd.PrivateFolder;
 
+import image.DatabaseFile;
 import image.Flaw;
 import image.Inspected;
 
@@ -76,7 +78,9 @@ record StoredBackups(Copier copier, Consumer<Problem> notes) {
             OpenedBackup opened = copier.open(url, folder.path());
             BackupPlace place =
                     new BackupPlace(url, Optional.of(store.etcd()), BackupStore.time(name));
-            return Optional.of(place.with(opened.verify(), "", volumes));
+            DatabaseFile contents = opened.verify();
+            RecordSource records = copier.kept().keep(opened, folder.path());
+            return Optional.of(place.with(contents, records, "", volumes));
         } catch (Flaw damaged) {
             notes.accept(Problem.warning(ProblemCode.BACKUP_DAMAGED, url, damaged.getMessage()));
         } catch (AwsFailure | IOException cannot) {

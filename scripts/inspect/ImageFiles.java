@@ -38,7 +38,12 @@ record ImageFiles(Context ops) {
         AtomicReference<Inspected> read = new AtomicReference<>();
         open(file, image -> read.set(inspect(file, image)));
         ops.say("Read " + file);
-        return read.get();
+        return read.get()
+                .readFrom(
+                        reading -> {
+                            open(file, reading);
+                            return true;
+                        });
     }
 
     private static Inspected inspect(Path file, Image image) {

@@ -1,13 +1,12 @@
 package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import cluster.CopyOrder;
-import cluster.Position;
 
 import etcd.EtcdProgram;
 
+import inspect.ComparedPairs.Pair;
 import inspect.KnownCopies.Known;
 import inspect.PlainCluster.Volume;
 
@@ -20,70 +19,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** {@link CopyOrder} is checked against the keys, for every pair of copies of one real etcd. */
 class CopyOrderKeysTest {
-    /** The histories whose numbers can fit each other, as {@link CopyOrder} explains. */
-    private static final Set<Set<String>> LOOK_ALIKE =
-            Set.of(
-                    Set.of("latest", "twice"),
-                    Set.of("latest", "older"),
-                    Set.of("twice", "older"),
-                    Set.of("first", "idle"),
-                    Set.of("uncommitted", "idle"),
-                    Set.of("uncommitted", "first"));
-
-    /** The entries that an export's etcd adds can hide as many writes of a member. */
-    private static final int HIDDEN_BY_EXPORT = 4;
-
     @TempDir private Path folder;
 
     private PlainCluster cluster;
     private KnownCopies copies;
-
-    private record Pair(Known one, Known other) {
-        CopyOrder order() {
-            return CopyOrder.of(one.position(), other.position());
-        }
-
-        boolean isOfOneHistory() {
-            return one.history().equals(other.history());
-        }
-
-        boolean isWrong() {
-            return switch (order()) {
-                case INCLUDES -> !one.hasEveryWriteOf(other);
-                case IS_INCLUDED -> !other.hasEveryWriteOf(one);
-                case CANNOT_TELL -> false;
-            };
-        }
-
-        boolean canLookLikeOneHistory() {
-            if (isOfOneHistory()) {
-                return false;
-            }
-            boolean hasRevisions =
-                    one.position().revision().isPresent()
-                            && other.position().revision().isPresent();
-            return !hasRevisions || LOOK_ALIKE.contains(Set.of(one.history(), other.history()));
-        }
-
-        boolean prefersFewerWrites() {
-            boolean isExport = other.position().sign() == Position.Sign.EXPORTED;
-            int more = one.keys().size() - other.keys().size();
-            return more > (isExport ? HIDDEN_BY_EXPORT : 0)
-                    && !CopyOrder.isPreferred(one.position(), other.position());
-        }
-
-        @Override
-        public String toString() {
-            return "\n" + one + "\n  " + order() + " " + other;
-        }
-    }
 
     static List<EtcdProgram> laterEtcds() {
         return InspectImagesTest.etcds().stream().skip(1).toList();
@@ -102,30 +49,43 @@ class CopyOrderKeysTest {
         check(etcd);
     }
 
-    private void check(EtcdProgram etcd) throws Exception {
-        List<Known> all = copiesOf(etcd);
-        List<Pair> pairs = new ArrayList<>();
-        all.forEach(one -> all.forEach(other -> pairs.add(new Pair(one, other))));
-        pairs.removeIf(pair -> pair.one == pair.other);
-        List<Pair> wrong = those(pairs, Pair::isWrong);
-        List<Pair> related = those(pairs, Pair::isOfOneHistory);
-        List<Pair> open = those(related, pair -> pair.order() == CopyOrder.CANNOT_TELL);
-        System.out.printf(
-                "etcd %s: %d copies, %d pairs, %d wrong; of one history %d, undecided %d%n",
-                etcd.version(),
-                all.size(),
-                pairs.size(),
-                wrong.size(),
-                related.size(),
-                open.size());
-
-        assertEquals(List.of(), those(wrong, pair -> !pair.canLookLikeOneHistory()));
-        assertTrue(open.size() * 10 <= related.size(), open::toString);
-        assertEquals(List.of(), those(related, Pair::prefersFewerWrites));
+    @Test
+    @Tag("ci")
+    void the_same_holds_under_the_load_of_kubernetes_with_the_oldest_etcd() throws Exception {
+        checkUnderLoad(InspectImagesTest.etcds().get(0), 1);
     }
 
-    private static List<Pair> those(List<Pair> pairs, Predicate<Pair> claim) {
-        return pairs.stream().filter(claim).toList();
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("laterEtcds")
+    @Tag("slow")
+    void the_same_holds_under_the_load_of_kubernetes_with_a_later_etcd(EtcdProgram etcd)
+            throws Exception {
+        checkUnderLoad(etcd, etcd.minor().hashCode());
+    }
+
+    private void check(EtcdProgram etcd) throws Exception {
+        new ComparedPairs(copiesOf(etcd)).check("etcd " + etcd.version());
+    }
+
+    private void checkUnderLoad(EtcdProgram etcd, long seed) throws Exception {
+        KubernetesCopies taken;
+        try (PlainCluster started = new PlainCluster(folder, etcd)) {
+            taken = new KubernetesCopies(started, etcd, seed);
+        }
+        ComparedPairs pairs = new ComparedPairs(taken.all);
+        pairs.check("etcd " + etcd.version() + " under load");
+        taken.lastWrites.forEach(
+                (copy, at) ->
+                        assertEquals(
+                                Optional.of(at.truncatedTo(ChronoUnit.SECONDS)),
+                                copy.position().lastWriteAt(),
+                                copy::toString));
+        Predicate<Pair> isLater =
+                pair ->
+                        taken.lastWrites
+                                .get(pair.one())
+                                .isAfter(taken.lastWrites.get(pair.other()).plusSeconds(15));
+        assertEquals(List.of(), pairs.those(isLater.and(pair -> !pair.isPreferred())));
     }
 
     private List<Known> copiesOf(EtcdProgram etcd) throws Exception {

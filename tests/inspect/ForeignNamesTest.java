@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import cluster.Writes;
+
 import data.MemberFiles;
 
 import etcd.LocalCluster;
 
 import image.Copy;
+import image.FilePlace;
 import image.Image;
 import image.ImageFile;
 import image.Inspected;
@@ -54,7 +57,15 @@ class ForeignNamesTest {
     void an_export_is_filed_under_its_tag_only_if_that_is_a_plain_name(String tag, String name) {
         Member data = Member.unread("");
         Copy copy =
-                new Copy("data/t/member", "t", Optional.empty(), Optional.empty(), data, "", 0, 0);
+                new Copy(
+                        "data/t/member",
+                        "t",
+                        Optional.empty(),
+                        Optional.empty(),
+                        data,
+                        "",
+                        Writes.UNREAD,
+                        FilePlace.NONE);
         Inspected snapshot =
                 new Inspected(
                         "snap-1",

@@ -6,12 +6,15 @@ import cluster.Position;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import data.LocalRecords;
 import data.OpenedBackup;
 
 import etcd.EtcdProgram;
 
+import image.FilePlace;
 import image.Image;
 import image.ImageFile;
+import image.Inspected;
 import image.Log;
 import image.MemberReader;
 
@@ -19,12 +22,15 @@ import inspect.PlainCluster.Volume;
 
 import support.Harness;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,9 +47,23 @@ final class KnownCopies {
             return keys.containsAll(other.keys);
         }
 
+        boolean hasEveryObjectOf(Known other) {
+            return other.keys.stream()
+                    .allMatch(
+                            key -> keys.contains(key) || key.startsWith(KubernetesLoad.HEARTBEAT));
+        }
+
         @Override
         public String toString() {
-            return history + "/" + name + " with " + keys.size() + " keys at " + position;
+            return history
+                    + "/"
+                    + name
+                    + " with "
+                    + keys.size()
+                    + " keys at "
+                    + position.end()
+                    + " "
+                    + position.revision();
         }
     }
 
@@ -78,15 +98,18 @@ final class KnownCopies {
 
     /** A member whose database was not read, as recover first sees one that does not answer. */
     void walOf(String name, Volume volume) throws Exception {
+        add("WAL of " + name, positionOfWal(volume), () -> keysOf(volume));
+    }
+
+    static Position positionOfWal(Volume volume) throws Exception {
         try (ImageFile file = new ImageFile(volume.wal())) {
-            Log log = Log.of(List.of(new Image(file)), true);
-            add("WAL of " + name, log.position(OptionalLong.empty()), () -> keysOf(volume));
+            return Log.of(List.of(new Image(file)), true).position(OptionalLong.empty());
         }
     }
 
     /** etcd does not start from these files, so their keys are those of their export. */
     void damaged(String name, Volume volume) throws Exception {
-        if (position(volume).applied().isEmpty()) {
+        if (!position(volume).hasOwnDatabase()) {
             return; // With etcd 3.7, a database from before a gap is not used at all.
         }
         Path export = export(name, volume, true);
@@ -108,11 +131,11 @@ final class KnownCopies {
                         .inspect("--export", to, "--file", volume.image().toString());
         JsonNode written = ran.json().at("/exports/0");
         Position source = position(volume);
-        if (hasEtcd && source.commit() > source.applied().orElseThrow()) {
+        if (hasEtcd && source.commit() > source.writes().keys().orElseThrow().applied()) {
             assertEquals(etcd.version(), written.path("log_read_by").asText(), ran.shown());
         }
         Path export = Path.of(to, "main", written.path("backup").asText(ran.shown()));
-        add("export of " + name, position(export).asExport(), () -> keysOf(export));
+        add("export of " + name, position(export), () -> keysOf(export));
         return export;
     }
 
@@ -125,15 +148,33 @@ final class KnownCopies {
         return all;
     }
 
-    private static Position position(Volume volume) throws Exception {
-        try (ImageFile file = new ImageFile(volume.image())) {
-            return MemberReader.find(new Image(file), true).copies().get(0).position();
+    /** As from a snapshot: the records of its database are read when they are needed. */
+    static Position position(Volume volume) throws Exception {
+        Path image = volume.image();
+        FilePlace.Opener opener =
+                reading -> {
+                    try (ImageFile file = new ImageFile(image)) {
+                        reading.accept(new Image(file));
+                        return true;
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                };
+        try (ImageFile file = new ImageFile(image)) {
+            MemberReader.Found found = MemberReader.find(new Image(file), true);
+            Optional<String> untagged = Optional.empty();
+            return new Inspected("", untagged, untagged, found.member(), found.copies(), true, 0)
+                    .readFrom(opener)
+                    .copies()
+                    .get(0)
+                    .position();
         }
     }
 
-    private Position position(Path backup) throws Exception {
+    Position position(Path backup) throws Exception {
         Path folder = Files.createDirectory(cluster.newPath());
-        return OpenedBackup.of(backup.resolve("etcd.backup.gz"), folder).verify().position();
+        OpenedBackup opened = OpenedBackup.of(backup.resolve("etcd.backup.gz"), folder);
+        return opened.verify().position(new LocalRecords(opened.packed(), folder));
     }
 
     private Set<String> keysOf(Volume volume) throws Exception {

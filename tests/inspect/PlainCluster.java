@@ -3,6 +3,9 @@ package inspect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import etcd.EtcdProgram;
 import etcd.RunningEtcd;
 
@@ -12,6 +15,7 @@ import node.Ports;
 import node.Programs;
 
 import support.Await;
+import support.KubernetesValues;
 import support.Processes;
 
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -183,6 +188,17 @@ final class PlainCluster implements AutoCloseable {
         return KEYS + writes + ".";
     }
 
+    /** A call to a member that runs. */
+    JsonNode ask(String path, ObjectNode body) throws IOException {
+        return client(anyMember()).ask(path, body);
+    }
+
+    /** Renews a Lease, so that the data has the time of its last write. */
+    void renewLease(Instant at) throws Exception {
+        ObjectNode put = KubernetesLoad.put(KubernetesValues.LEASE, KubernetesValues.lease(at));
+        retry("a Lease", () -> ask("/v3/kv/put", put));
+    }
+
     /** Adds entries that leave the revision as it is. */
     void idle(int entries) throws Exception {
         for (int n = 0; n < entries; n++) {
@@ -263,6 +279,15 @@ final class PlainCluster implements AutoCloseable {
             command.addAll(identity(member, volumes.get(member)));
             command.addAll(List.of(options));
             run(saved, command.toArray(String[]::new));
+        }
+        start(MEMBERS);
+    }
+
+    /** Starts every member from a copy of these files, as from restored volumes. */
+    void goBack(List<Volume> earlier) throws Exception {
+        close();
+        for (Volume volume : earlier) {
+            volumes.put(volume.member, copy(volume).folder);
         }
         start(MEMBERS);
     }

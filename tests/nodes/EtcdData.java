@@ -18,6 +18,8 @@ import image.PackedDatabase;
 
 import practice.StateStore;
 
+import support.KubernetesValues;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,6 +68,7 @@ public record EtcdData(
     public static final String SEGMENT = "0000000000000000-0000000000000000.wal";
     private static final int PAGE = 16384;
     private static final int TERM = 2;
+    private static final String LEASES = "/registry/leases/renewed/";
     private static final String NAMESPACE = "kube-system ";
 
     public EtcdData(
@@ -76,6 +79,11 @@ public record EtcdData(
     /** The key that stands for the namespace kube-system. */
     public static String kubeSystem(String uid, Instant createdAt) {
         return NAMESPACE + uid + " " + createdAt.getEpochSecond();
+    }
+
+    /** A key whose value is a Lease, so that the data shows the time of this write. */
+    public static String lease(Instant renewedAt) {
+        return LEASES + renewedAt.getEpochSecond();
     }
 
     /** When the kube-system among these keys was created. */
@@ -110,6 +118,10 @@ public record EtcdData(
 
     /** As an API server stores it. */
     private static ByteString valueOf(String key) {
+        if (key.startsWith(LEASES)) {
+            long seconds = Long.parseLong(key.substring(LEASES.length()));
+            return KubernetesValues.lease(Instant.ofEpochSecond(seconds));
+        }
         if (!key.startsWith(NAMESPACE)) {
             return text("v");
         }

@@ -137,16 +137,12 @@ public final class Audit {
         if (!proofs.isOfKeptHistory(reading)) {
             return warnings.ofOtherHistory(reading);
         }
-        boolean isOnlyOfOtherHistory =
-                kept.source()
-                        .filter(reading::hasOtherHistoryThan)
-                        .filter(source -> source.hasHigherRevisionThan(reading))
-                        .isPresent();
-        if (isOnlyOfOtherHistory) {
-            return warnings.unordered(reading);
-        }
         if (proofs.isAhead(reading)) {
-            return warnings.ahead(reading, proofs.isAbandoned(reading));
+            boolean hasParted = kept.source().filter(reading::hasOtherHistoryThan).isPresent();
+            return hasParted ? warnings.parted(reading) : warnings.ahead(reading);
+        }
+        if (proofs.isUndecided(reading)) {
+            return warnings.undecided(reading);
         }
         boolean isUnreadSnapshot = item.is(Item.Type.SNAPSHOT) && reading.position().isEmpty();
         return isUnreadSnapshot ? ofUnread(item) : warnings.uncompared(item, reading);

@@ -1,6 +1,6 @@
 package scripts.recovery.audit;
 
-import cluster.Content;
+import cluster.CopyOrder;
 import cluster.Trace;
 import cluster.Volume;
 
@@ -8,8 +8,8 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Observation;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Tells which of the copies that were read belong to a history that a restore has replaced. */
 public final class Histories {
@@ -51,6 +51,11 @@ public final class Histories {
         return copy.identity().isKnown() && !areInOneLatestHistory(copy);
     }
 
+    /** An accident can start a history too, so its later writes alone do not show an intent. */
+    boolean isReplacedOnPurpose(DataCopy copy) {
+        return isReplaced(copy) && Lineage.isSucceeded(copy, copies, quorum);
+    }
+
     boolean mayBeOfOneHistory(DataCopy one, DataCopy other) {
         return !one.identity().isKnown()
                 || !other.identity().isKnown()
@@ -58,32 +63,57 @@ public final class Histories {
                 || areInOneLatestHistory(one, other);
     }
 
-    /**
-     * Whether the cluster went back to an earlier position after this copy was made. A restore of
-     * volumes, its rollback and a restore with etcdctl keep the ids, and reuse positions in the
-     * log.
-     */
+    /** Whether another history has replaced that of this copy. */
     public boolean isAbandoned(DataCopy copy) {
-        List<DataCopy> kept =
-                copies.stream()
-                        .filter(other -> isCurrent(other) && other.isRead())
-                        .filter(other -> !other.isRolledBack())
-                        .filter(other -> !other.is(DataCopy.Kind.S3_BACKUP) || showsQuorum(other))
-                        .toList();
+        return isGivenUp(copy) || others(copy).anyMatch(other -> supersedes(other, copy));
+    }
+
+    /** The current copies that do not include it. Damage alone can shorten a log. */
+    private Stream<DataCopy> others(DataCopy copy) {
+        return copies.stream()
+                .filter(other -> isCurrent(other) && other.isRead() && !other.isRolledBack())
+                .filter(other -> !other.includes(copy) && !other.hasDamagedWal());
+    }
+
+    /** Without times in the data, a quorum's later backup shows which history it has served. */
+    private boolean supersedes(DataCopy other, DataCopy copy) {
+        if (copy.includes(other) || copy.isWrittenAfter(other)) {
+            return false;
+        }
+        boolean isLaterBackup =
+                other.is(DataCopy.Kind.S3_BACKUP)
+                        && showsQuorum(other)
+                        && other.seenAt().isAfter(copy.seenAt());
+        return other.isWrittenAfter(copy) || isLaterBackup;
+    }
+
+    /**
+     * Whether our tags show that the operator has replaced its data, by a restore or a rollback.
+     */
+    boolean isGivenUp(DataCopy copy) {
         if (copy.isRolledBack()
-                && kept.stream().anyMatch(other -> !other.seenAt().isBefore(copy.seenAt()))) {
+                && others(copy).anyMatch(other -> isInUseAt(other, copy.seenAt()))) {
             return true;
         }
-        List<DataCopy> behind = new ArrayList<>(kept);
-        behind.removeIf(other -> !isBehind(other, copy));
         // kops update deletes our tags from the restored volumes, but not from the retired ones.
-        if (isRetiredByRestore(copy) && behind.stream().anyMatch(DataCopy::isOfMember)) {
-            return true;
-        }
-        behind.removeIf(other -> !hasServed(other));
-        Instant made = copy.isOfMember() ? Instant.MAX : copy.seenAt().plus(Content.ONE_SET);
-        return Lineage.quorumSeenAt(behind, quorum).isAfter(made)
-                || behind.stream().anyMatch(other -> hasGoneOnWithout(other, copy));
+        boolean isRetired = isRetiredByRestore(copy);
+        return others(copy)
+                .anyMatch(
+                        other ->
+                                isRetired && (other.isOfMember() || supersedes(other, copy))
+                                        || isRestoredAfter(other, copy));
+    }
+
+    private boolean isInUseAt(DataCopy copy, Instant time) {
+        boolean mayBeStale = copy.is(DataCopy.Kind.S3_BACKUP) && !showsQuorum(copy);
+        return !mayBeStale && !copy.seenAt().isBefore(time);
+    }
+
+    private static boolean isRestoredAfter(DataCopy restored, DataCopy copy) {
+        return restored.volume()
+                .filter(volume -> !Trace.of(volume).createdBy().isEmpty())
+                .filter(volume -> volume.createdAt().isAfter(copy.seenAt()))
+                .isPresent();
     }
 
     /**
@@ -92,35 +122,22 @@ public final class Histories {
      * data.
      */
     boolean showsQuorum(DataCopy backup) {
-        boolean hasDataOfMember =
-                copies.stream()
-                        .anyMatch(copy -> copy.isOfMember() && copy.mayHaveSameWritesAs(backup));
-        boolean mayBeOfLoneMember = quorum > 1 && backup.isBeforeEtcd35() && hasDataOfMember;
+        boolean mayHaveDataOfMember =
+                copies.stream().anyMatch(copy -> copy.isOfMember() && mayBeTakenOf(copy, backup));
+        boolean mayBeOfLoneMember = quorum > 1 && backup.isBeforeEtcd35() && mayHaveDataOfMember;
         return backup.isBackupByManager() && !mayBeOfLoneMember;
     }
 
-    /** Damage can shorten a log, and a backup does not record entries that wrote no key. */
-    private static boolean isBehind(DataCopy other, DataCopy copy) {
-        if (other.includes(copy) || other.hasDamagedWal()) {
+    /** The last entries of a WAL can have failed, or have had no quorum. */
+    private static boolean mayBeTakenOf(DataCopy member, DataCopy backup) {
+        if (member.position().isEmpty() || backup.position().isEmpty()) {
             return false;
         }
-        return !other.is(DataCopy.Kind.S3_BACKUP)
-                || copy.hasHigherRevisionThan(other)
-                || copy.hasOtherHistoryThan(other);
-    }
-
-    private static boolean hasGoneOnWithout(DataCopy other, DataCopy copy) {
-        Instant wentOnAt =
-                other.is(DataCopy.Kind.S3_BACKUP)
-                        ? other.seenAt()
-                        : other.volume().map(Volume::createdAt).orElse(Instant.MIN);
-        if (wentOnAt.isAfter(copy.seenAt())) {
-            return true;
+        if (member.revision() == backup.revision()) {
+            return !member.lacksWritesOf(backup);
         }
-        boolean lacksCommit =
-                copy.position().orElseThrow().index() < other.position().orElseThrow().commit()
-                        && !copy.hasHigherRevisionThan(other);
-        return other.isOfMember() && (lacksCommit || other.hasServedSinceRestoreOver(copy));
+        return member.includes(backup)
+                && CopyOrder.includesCommitted(backup.position().get(), member.position().get());
     }
 
     private static boolean isRetiredByRestore(DataCopy copy) {

@@ -1,5 +1,6 @@
 package scripts.recovery.audit;
 
+import cluster.CopyOrder;
 import cluster.Volume;
 
 import scripts.recovery.state.DataCopy;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -21,8 +23,21 @@ import java.util.function.Predicate;
  * two of them cannot be compared.
  */
 record Lineage(List<DataCopy> copies, int quorum) {
-    /** The lineages that no other one has provably replaced. */
+    /** The lineages that no other one has followed. */
     static List<Lineage> latest(List<DataCopy> copies, int quorum) {
+        List<Lineage> all = of(copies, quorum);
+        return all.stream().filter(each -> !each.isReplacedAmong(all, Lineage::follows)).toList();
+    }
+
+    /** Whether something else than the times of their writes shows that another one came later. */
+    static boolean isSucceeded(DataCopy copy, List<DataCopy> copies, int quorum) {
+        List<Lineage> all = of(copies, quorum);
+        return all.stream()
+                .filter(each -> each.copies.contains(copy))
+                .anyMatch(each -> each.isReplacedAmong(all, Lineage::succeeds));
+    }
+
+    private static List<Lineage> of(List<DataCopy> copies, int quorum) {
         List<Lineage> all = new ArrayList<>();
         for (DataCopy copy : copies) {
             if (copy.identity().isKnown()) {
@@ -31,15 +46,20 @@ record Lineage(List<DataCopy> copies, int quorum) {
             }
         }
         joinUnread(all);
-        return all.stream().filter(each -> !each.isReplacedAmong(all)).toList();
+        return all;
     }
 
     private boolean sharesIdentity(DataCopy other) {
         return has(copy -> copy.identity().matches(other.identity()));
     }
 
-    private boolean isReplacedAmong(List<Lineage> all) {
-        return all.stream().anyMatch(other -> other.follows(this) && !follows(other));
+    private boolean isReplacedAmong(List<Lineage> all, BiPredicate<Lineage, Lineage> isLater) {
+        return all.stream()
+                .anyMatch(
+                        other ->
+                                other != this
+                                        && isLater.test(other, this)
+                                        && !isLater.test(this, other));
     }
 
     private static void merge(List<Lineage> all, List<Lineage> same) {
@@ -67,7 +87,30 @@ record Lineage(List<DataCopy> copies, int quorum) {
         }
     }
 
+    /** The members' own volumes decide, and then the last writes. */
     private boolean follows(Lineage other) {
+        boolean isOnVolumes =
+                hasQuorumOfVolumes()
+                        || other.hasQuorumOfVolumes()
+                        || hasReplacedOnVolume(other)
+                        || other.hasReplacedOnVolume(this);
+        if (!isOnVolumes && (isWrittenAfter(other) || other.isWrittenAfter(this))) {
+            return isWrittenAfter(other);
+        }
+        return succeeds(other);
+    }
+
+    private boolean isWrittenAfter(Lineage other) {
+        return CopyOrder.isClearlyAfter(lastWriteAt(), other.lastWriteAt());
+    }
+
+    private Optional<Instant> lastWriteAt() {
+        return copies.stream()
+                .flatMap(copy -> copy.lastWriteAt().stream())
+                .max(Comparator.naturalOrder());
+    }
+
+    private boolean succeeds(Lineage other) {
         if (hasQuorumOfVolumes() || other.hasQuorumOfVolumes()) {
             return hasQuorumOfVolumes();
         }
@@ -86,11 +129,11 @@ record Lineage(List<DataCopy> copies, int quorum) {
     }
 
     private boolean hasQuorumOfVolumes() {
-        return quorumSeenAt(copies, quorum).equals(Instant.MAX);
+        return quorumSeenAt().equals(Instant.MAX);
     }
 
     /** The latest time at which a quorum of members had these copies. */
-    static Instant quorumSeenAt(List<DataCopy> copies, int quorum) {
+    private Instant quorumSeenAt() {
         Set<String> members = new HashSet<>();
         for (DataCopy copy :
                 copies.stream()
@@ -110,7 +153,7 @@ record Lineage(List<DataCopy> copies, int quorum) {
      * afterwards.
      */
     private Instant servedAt() {
-        List<Instant> times = new ArrayList<>(List.of(createdAt(), quorumSeenAt(copies, quorum)));
+        List<Instant> times = new ArrayList<>(List.of(createdAt(), quorumSeenAt()));
         for (DataCopy copy : copies) {
             if (copy.isBackupByManager()) {
                 times.add(copy.seenAt());

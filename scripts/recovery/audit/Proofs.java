@@ -1,7 +1,9 @@
 package scripts.recovery.audit;
 
 import cluster.Content;
+import cluster.CopyOrder;
 import cluster.EtcdCluster;
+import cluster.Position;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Trace;
@@ -62,10 +64,10 @@ final class Proofs {
             return true;
         }
         if (!isOfKeptHistory(reading)) {
-            return histories.isReplaced(reading) && !isLaterThanReadTrashcan(item);
+            return histories.isReplacedOnPurpose(reading) && !isLaterThanReadTrashcan(item);
         }
-        if (isAhead(reading)) {
-            return kept.is(Kept.Basis.MEMBERS) && isAbandoned(reading);
+        if (isAhead(reading) || isUndecided(reading)) {
+            return histories.isGivenUp(reading) || !isAhead(reading) && isOlderThanIncluded(item);
         }
         if (!reading.isRead()) {
             // The snapshot of an absent member stands for its volume, and not the other way round.
@@ -85,23 +87,32 @@ final class Proofs {
         if (!isOfKeptHistory(copy)) {
             return true;
         }
-        boolean keepsOneCopy = kept.is(Kept.Basis.COPY);
-        boolean areKeptMembersRead = keptMembers().allMatch(DataCopy::isRead);
-        boolean canComparePositions = areKeptMembersRead || keepsOneCopy && !copy.isRead();
-        if (canComparePositions) {
-            return source.isRead() && !source.includes(copy);
+        if (isComparable(copy)) {
+            return source.isRead() && source.lacksWritesOf(copy);
         }
-        return keepsOneCopy
+        return kept.is(Kept.Basis.COPY)
                 && copy.is(DataCopy.Kind.S3_BACKUP)
-                && copy.hasHigherRevisionThan(source);
+                && source.revision() > 0
+                && copy.revision() > source.revision();
+    }
+
+    /** Whether both were read, and their contents do not show if the kept data has its writes. */
+    boolean isUndecided(DataCopy copy) {
+        return copy.isRead()
+                && isComparable(copy)
+                && kept.source()
+                        .filter(DataCopy::isRead)
+                        .filter(source -> source.orderWith(copy) == CopyOrder.CANNOT_TELL)
+                        .isPresent();
+    }
+
+    private boolean isComparable(DataCopy copy) {
+        return keptMembers().allMatch(DataCopy::isRead)
+                || kept.is(Kept.Basis.COPY) && !copy.isRead();
     }
 
     boolean isOfKeptHistory(DataCopy copy) {
         return kept.source().map(source -> histories.mayBeOfOneHistory(source, copy)).orElse(true);
-    }
-
-    boolean isAbandoned(DataCopy copy) {
-        return copy.isRead() && histories.isAbandoned(copy);
     }
 
     /** A trashcan cannot have replaced a history that began after its move. */
@@ -152,14 +163,17 @@ final class Proofs {
                 .anyMatch(later -> hasWritesOfItsTime(later, item));
     }
 
-    /** A time proves nothing against a reading. */
+    /** A time proves nothing against a reading. Two databases of one history can be compared. */
     private boolean isKnownToLack(DataCopy later, Item item) {
         return known.of(item.name()).stream()
                 .filter(reading -> reading.identity().matches(later.identity()))
+                .filter(reading -> !later.includes(reading))
                 .anyMatch(
                         reading ->
-                                reading.hasHigherRevisionThan(later)
-                                        || reading.hasOtherHistoryThan(later));
+                                later.lacksWritesOf(reading)
+                                        || reading.position()
+                                                .filter(Position::hasOwnDatabase)
+                                                .isPresent());
     }
 
     /**

@@ -21,37 +21,51 @@ record Warnings(Inventory inventory, Kept kept) {
         return inventory.etcd();
     }
 
-    ListedCopy ahead(DataCopy copy, boolean isAbandoned) {
-        String why =
-                isAbandoned ? "It may be from a history that a restore has replaced." : copy.flaw();
-        return ahead(copy, " has writes that the plan does not keep. " + why);
+    ListedCopy ahead(DataCopy copy) {
+        return ahead(
+                copy,
+                copy.codeIfNewer(),
+                " has writes that the plan does not keep. " + copy.flaw());
+    }
+
+    /** It and the kept data each have writes that the other lacks. */
+    ListedCopy parted(DataCopy copy) {
+        String finding =
+                " has another history, as after a restore, and the plan does not keep its writes. ";
+        return ahead(copy, ProblemCode.HISTORIES_DIFFER, finding + copy.flaw());
     }
 
     ListedCopy ofOtherHistory(DataCopy copy) {
-        return ahead(copy, " is from another etcd cluster than the kept data, and may be newer.");
+        return ahead(
+                copy,
+                copy.codeIfNewer(),
+                " is from another etcd cluster than the kept data, and may be newer.");
     }
 
-    private ListedCopy ahead(DataCopy copy, String finding) {
+    private ListedCopy ahead(DataCopy copy, ProblemCode code, String finding) {
         String summary = ("The " + copy.description() + finding).strip();
         boolean isDamaged =
                 copy.origin() == Rebuild.Origin.MEMBER_FILES
                         || copy.is(DataCopy.Kind.SNAPSHOT) && !copy.isRead();
-        String resource = copy.is(DataCopy.Kind.S3_BACKUP) ? etcd() : copy.name();
-        String hint = "To restore it instead, add --to " + CommandWords.quoted(copy.name());
+        String resource = code == ProblemCode.BACKUP_NEWER ? etcd() : copy.name();
         Problem warning =
                 isDamaged
                         ? Problem.warning(ProblemCode.WRITES_NOT_SAVED, resource, summary)
-                        : Problem.warning(copy.codeIfNewer(), resource, summary, hint);
+                        : Problem.warning(code, resource, summary, howToChoose(copy));
         return ListedCopy.of(etcd(), copy.name(), ListedCopy.Standing.AHEAD, warning);
     }
 
-    /** Its revision is lower, so it is no alternative to offer. */
-    ListedCopy unordered(DataCopy copy) {
+    private static String howToChoose(DataCopy copy) {
+        return "To restore it instead, add --to " + CommandWords.quoted(copy.name());
+    }
+
+    ListedCopy undecided(DataCopy copy) {
         String summary =
-                "The %s has another history than the kept data, as after a restore by hand."
+                "The contents do not show whether the kept data has all writes of the %s."
                         .formatted(copy.description());
-        String hint = "Its revision is lower, but it may have writes that the restore gave up.";
-        Problem warning = Problem.warning(ProblemCode.HISTORIES_DIFFER, copy.name(), summary, hint);
+        Problem warning =
+                Problem.warning(
+                        ProblemCode.HISTORIES_DIFFER, copy.name(), summary, howToChoose(copy));
         return ListedCopy.unread(etcd(), copy.name(), warning);
     }
 

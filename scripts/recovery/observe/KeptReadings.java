@@ -1,12 +1,17 @@
 package scripts.recovery.observe;
 
+import cluster.LoggedEntry;
 import cluster.Position;
 import cluster.RaftPosition;
+import cluster.RecordSource;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.StoredKeys;
+import cluster.Writes;
 
 import image.Copy;
 import image.DatabaseFile;
+import image.FilePlace;
 import image.Flaw;
 import image.Inspected;
 import image.Log;
@@ -17,6 +22,7 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.UnusableCopy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,8 +60,9 @@ final class KeptReadings {
             String writtenAt,
             Member data,
             String database,
-            long applied,
-            long revision) {
+            StoredKeys keys,
+            List<LoggedEntry> wal,
+            FilePlace place) {
         static OfFolder of(Copy copy) {
             return new OfFolder(
                     copy.folder(),
@@ -64,8 +71,9 @@ final class KeptReadings {
                     copy.writtenAt().map(Instant::toString).orElse(null),
                     copy.data(),
                     copy.database(),
-                    copy.applied(),
-                    copy.revision());
+                    copy.writes().keys().orElse(null),
+                    copy.writes().wal(),
+                    copy.place());
         }
 
         Copy toCopy() {
@@ -76,8 +84,10 @@ final class KeptReadings {
                     Optional.ofNullable(writtenAt).map(Instant::parse),
                     data,
                     database,
-                    applied,
-                    revision);
+                    keys == null
+                            ? Writes.ofWal(wal)
+                            : Writes.ofDatabase(keys, RecordSource.NONE).withWal(wal),
+                    place);
         }
     }
 
@@ -124,11 +134,13 @@ final class KeptReadings {
         Optional<Handover.Entry<OfSalvage>> kept = handover.take(key, OfSalvage.class, databases);
         if (kept.isPresent()) {
             OfSalvage facts = kept.get().facts();
-            return new Readings.Salvaged(
-                    facts.copy.at(kept.get().files()),
-                    Salvaging.position(facts.end, facts.commit, facts.copy.contents),
-                    facts.writes,
-                    facts.isWhole);
+            LocalCopy files = facts.copy.at(kept.get().files());
+            try {
+                Position at = Salvaging.position(files, facts.end, facts.commit, base.isEmpty());
+                return new Readings.Salvaged(files, at, facts.writes, facts.isWhole);
+            } catch (IOException e) {
+                throw ReadFailures.ofThisMachine(files.path().toString(), e);
+            }
         }
         Readings.Salvaged found = unlessDamaged(key, reading);
         Position at = found.position();

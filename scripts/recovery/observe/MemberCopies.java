@@ -108,11 +108,8 @@ final class MemberCopies {
         Path packed = folder.resolve(BackupFiles.DATA);
         DatabaseFile contents = Salvaging.verify(packed, 0);
         long bytes = member.status(etcd).orElseThrow().databaseBytes();
-        return new Readings.Salvaged(
-                new LocalCopy(packed, member.state().version(), bytes, contents),
-                contents.position(),
-                0,
-                true);
+        LocalCopy copy = new LocalCopy(packed, member.state().version(), bytes, contents);
+        return new Readings.Salvaged(copy, copy.position(), 0, true);
     }
 
     private Readings.Salvaged join(

@@ -2,6 +2,7 @@ package scripts.recovery.observe;
 
 import cluster.Position;
 import cluster.RaftPosition;
+import cluster.Writes;
 
 import data.JoinedData;
 import data.MemberFiles;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Builds, from a copy of a member's files, the data that a node can replay or restore. */
 public final class Salvaging {
@@ -34,18 +34,24 @@ public final class Salvaging {
     public static Readings.Salvaged join(
             Path member, String version, Optional<Path> base, Path into) throws IOException {
         JoinedData joined = JoinedData.of(member, base, into);
-        DatabaseFile contents = joined.contents();
-        Position position =
-                joined.entries() == 0
-                        ? contents.position()
-                        : position(joined.end(), joined.commit(), contents);
-        return new Readings.Salvaged(
-                forNode(joined, version), position, joined.writes(), joined.isWhole());
+        LocalCopy files = forNode(joined, version);
+        RaftPosition end = joined.entries() == 0 ? files.position().end() : joined.end();
+        Position position = position(files, end, joined.commit(), base.isEmpty());
+        return new Readings.Salvaged(files, position, joined.writes(), joined.isWhole());
     }
 
-    static Position position(RaftPosition end, long commit, DatabaseFile base) {
-        return new Position(end, commit, OptionalLong.empty())
-                .with(base.revision(), base.applied());
+    /**
+     * @param files with the WAL that continues their database, if they are a folder
+     */
+    static Position position(LocalCopy files, RaftPosition end, long commit, boolean hasOwnDatabase)
+            throws IOException {
+        Position database = files.position();
+        if (!Files.isDirectory(files.path())) {
+            return database;
+        }
+        Writes writes = database.writes().withWal(JoinedData.entriesIn(files.path()));
+        return new Position(end, commit, database.revision(), writes)
+                .with(hasOwnDatabase ? Position.Files.INTACT : Position.Files.ROLLED_FORWARD);
     }
 
     /** A node replays a folder, and restores a packed database. */

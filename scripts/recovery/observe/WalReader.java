@@ -83,13 +83,23 @@ final class WalReader {
                     first.size() == 0
                             ? List.of(new Image(last))
                             : List.of(new Image(first), new Image(last));
-            Log log = Log.of(segments, false);
+            Log log = bothOrLast(segments);
             if (!log.damage().isEmpty()
                     || log.lastIndex() == 0
                     || WalEnd.of(new Image(last)) == WalEnd.HOLE) {
                 throw Flaw.damaged("the WAL cannot be read to its end");
             }
             return log;
+        }
+    }
+
+    /** The earlier file reaches further back, but etcd may no longer need it to be intact. */
+    private static Log bothOrLast(List<Content> segments) {
+        try {
+            Log both = Log.of(segments, true);
+            return both.damage().isEmpty() ? both : Log.of(segments, false);
+        } catch (Flaw inFirstFile) {
+            return Log.of(segments, false);
         }
     }
 

@@ -1,13 +1,13 @@
 package scripts.recovery.plan;
 
 import cluster.Content;
+import cluster.CopyOrder;
 import cluster.Position;
 import cluster.RaftPosition;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.Volume;
 
-import image.DatabaseFile;
 import image.Log;
 
 import scripts.recovery.state.DataCopy;
@@ -72,7 +72,12 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
             DataCopy wal = damaged.get(disk);
             try {
                 if (all.stream().noneMatch(copy -> makesSalvageNeedless(copy, wal))) {
-                    all.add(new Salvages(sources, now, etcd).best(disk, stored));
+                    DataCopy saved = new Salvages(sources, now, etcd).best(disk, stored);
+                    if (saved.reaches(wal) && !saved.includes(wal)) {
+                        // The same files show more with a database than they do alone.
+                        all.set(all.indexOf(wal), wal.at(saved.position().orElseThrow()));
+                    }
+                    all.add(saved);
                 }
             } catch (UnusableCopy impossible) {
                 all.set(all.indexOf(wal), wal.withFlaw(impossible.getMessage()));
@@ -185,48 +190,49 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                         "Its volume could not be snapshotted.");
     }
 
-    /**
-     * Its status can show that a member has all writes. Only its WAL can show that it lacks some.
-     */
+    /** Its WAL usually reaches back to the other copies. Otherwise its database is read too. */
     private DataCopy survivor(MemberDisk disk, List<DataCopy> others) throws Halt {
         Optional<DataCopy> saved = atRest(disk);
         if (saved.isPresent()) {
             return saved.get();
         }
         DataCopy atLeast = withoutWal(etcd, disk, now);
-        boolean isEnough =
-                atLeast.position().isPresent()
-                        && others.stream().allMatch(other -> covers(atLeast, other));
-        DataCopy exact = isEnough ? atLeast : fromWal(disk, Kind.MEMBER);
-        if (exact.position().isEmpty()) {
+        boolean isAlone = atLeast.position().isPresent() && others.isEmpty();
+        DataCopy wal = isAlone ? atLeast : fromWal(disk, Kind.MEMBER);
+        if (wal.position().isEmpty()) {
             return atLeast;
         }
-        boolean needsDatabase = others.stream().anyMatch(other -> needsDatabase(exact, other));
-        return needsDatabase ? withDatabase(disk, exact) : exact;
+        DataCopy member = withIncluded(wal, others);
+        boolean needsDatabase =
+                !Observation.isExpendable(etcd)
+                        && others.stream().anyMatch(other -> isUndecided(member, other));
+        return needsDatabase ? withDatabase(disk, member) : member;
     }
 
-    /**
-     * A member's WAL alone must neither discard it, nor outrank a copy from after a restore, which
-     * restarts the Raft index.
-     */
-    private static boolean needsDatabase(DataCopy member, DataCopy other) {
-        if (!other.isRead() || !member.identity().matches(other.identity())) {
-            return false;
-        }
-        boolean isClearlyBehind = member.revision() > 0 && other.includes(member);
-        boolean mayFollowRestore = member.isRestored() || other.isRestored();
-        boolean mayLackWrites = !member.includes(other) || mayFollowRestore;
-        return other.revision() > member.revision() && mayLackWrites && !isClearlyBehind;
+    /** The newest backup answers for the copies from before the WAL begins. */
+    private static DataCopy withIncluded(DataCopy member, List<DataCopy> others) {
+        List<DataCopy> included =
+                others.stream().filter(other -> other.isRead() && covers(member, other)).toList();
+        return CopyOrder.bestFirst(included, DataCopy::isPreferredTo).stream()
+                .findFirst()
+                .flatMap(DataCopy::position)
+                .map(base -> member.at(member.position().orElseThrow().including(base)))
+                .orElse(member);
+    }
+
+    private static boolean isUndecided(DataCopy member, DataCopy other) {
+        boolean isOpen =
+                !member.includes(other)
+                        && !other.includes(member)
+                        && !member.hasOtherHistoryThan(other);
+        return other.isRead() && member.identity().matches(other.identity()) && isOpen;
     }
 
     private DataCopy withDatabase(MemberDisk disk, DataCopy member) throws Halt {
         try {
-            DatabaseFile database =
-                    sources.salvage(etcd, disk, disk.token(), Rebuild.Data.CURRENT, now)
-                            .files()
-                            .contents();
-            return member.at(
-                    member.position().orElseThrow().with(database.revision(), database.applied()));
+            Position files =
+                    sources.salvage(etcd, disk, disk.token(), Rebuild.Data.CURRENT, now).position();
+            return member.at(member.position().orElseThrow().withDatabaseOf(files));
         } catch (UnusableCopy damaged) {
             return member;
         }

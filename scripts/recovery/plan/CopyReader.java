@@ -7,7 +7,6 @@ import cluster.SnapshotRecord;
 import cluster.Volume;
 
 import image.Copy;
-import image.DatabaseFile;
 import image.Inspected;
 import image.Member;
 
@@ -17,11 +16,10 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Identity;
+import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
-
-import store.BackupStore;
 
 import java.util.List;
 import java.util.Optional;
@@ -48,15 +46,14 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
 
     DataCopy backup(Rebuild.Data backup) throws Halt {
         try {
-            DatabaseFile file = sources.fetch(etcd, backup, now).contents();
-            Position end = file.position();
+            LocalCopy file = sources.fetch(etcd, backup, now);
             return new DataCopy(
                     DataCopy.Kind.S3_BACKUP,
                     "",
                     backup,
                     Optional.empty(),
-                    Identity.UNKNOWN.withPeers(file.members()),
-                    Optional.of(BackupStore.isExport(backup.name()) ? end.asExport() : end),
+                    Identity.UNKNOWN.withPeers(file.contents().members()),
+                    Optional.of(file.position()),
                     now.record().of(etcd).rejection(backup).orElse(""));
         } catch (UnusableCopy unreadable) {
             return unreadBackup(backup, unreadable.getMessage());

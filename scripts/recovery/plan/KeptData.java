@@ -115,6 +115,7 @@ public record KeptData(
                                 copy ->
                                         kept.position().isEmpty()
                                                 || copy.includes(kept)
+                                                || !kept.isRead() && copy.reaches(kept)
                                                 || copy.is(DataCopy.Kind.ABSENT_MEMBER));
     }
 }

@@ -1,10 +1,12 @@
 package scripts.recovery.plan;
 
+import cluster.CopyOrder;
 import cluster.Volume;
 
 import scripts.recovery.audit.Histories;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.Observation;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,28 +56,39 @@ public final class Ranking {
         return ordered;
     }
 
-    /** Not a sort, because the order is partial if a position is unknown, or histories differ. */
     private static List<DataCopy> newestFirst(List<DataCopy> all) {
-        List<DataCopy> left = new ArrayList<>(all);
-        left.sort(Comparator.comparing(DataCopy::kind));
-        List<DataCopy> ordered = new ArrayList<>();
-        while (!left.isEmpty()) {
-            DataCopy newest =
-                    left.stream()
-                            .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
-                            .orElseThrow();
-            left.remove(newest);
-            ordered.add(newest);
-        }
-        return ordered;
+        return CopyOrder.bestFirst(
+                all.stream().sorted(Comparator.comparing(DataCopy::kind)).toList(),
+                DataCopy::isPreferredTo);
     }
 
-    /** A copy that a survivor includes never wins, whatever is known about the other survivors. */
+    /** Empty if no copy is usable, or if the data shows no default. */
     Optional<DataCopy> best() {
+        List<DataCopy> leading = leading();
+        boolean isDecided = leading.size() == 1 || Observation.isExpendable(etcd);
+        return leading.stream().findFirst().filter(any -> isDecided);
+    }
+
+    /**
+     * The best copy, and those that it is neither known to include nor to be written after. A copy
+     * that a survivor includes never wins, and the survivors elect their own leader.
+     */
+    private List<DataCopy> leading() {
         List<DataCopy> usable = new ArrayList<>(current);
         usable.removeIf(copy -> !isUsable(copy));
         usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
-        return newestFirst(usable).stream().findFirst();
+        List<DataCopy> leading = new ArrayList<>();
+        for (DataCopy copy : newestFirst(usable)) {
+            if (leading.stream().noneMatch(better -> outranks(better, copy))) {
+                leading.add(copy);
+            }
+        }
+        return leading;
+    }
+
+    private static boolean outranks(DataCopy one, DataCopy other) {
+        boolean areMembers = one.is(Kind.MEMBER) && other.is(Kind.MEMBER);
+        return areMembers || one.includes(other) || one.isPreferredTo(other);
     }
 
     boolean isInSurvivor(DataCopy copy) {
@@ -91,12 +104,15 @@ public final class Ranking {
         return newestFirst(survivors()).stream().findFirst();
     }
 
-    /** If no copy is certain to be of the current history, the best one of each other history. */
+    /** If nothing shows which history is the current one, the best copy of each. */
     public List<DataCopy> choices() {
         List<DataCopy> usable =
                 copies.stream().filter(copy -> copy.isRead() || copy.is(Kind.MEMBER)).toList();
         if (best().isPresent()) {
             return List.of();
+        }
+        if (!leading().isEmpty()) {
+            return leading();
         }
         List<DataCopy> choices = new ArrayList<>();
         for (List<DataCopy> rival : histories.rivalsAmong(usable)) {

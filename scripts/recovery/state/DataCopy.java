@@ -110,34 +110,49 @@ public record DataCopy(
         return position.map(at -> at.revision().orElse(0)).orElse(0L);
     }
 
-    /** Whether it is known to have every write of another copy with the same ids. */
+    /** Whether it has every write of another copy with the same ids. */
+    public CopyOrder orderWith(DataCopy other) {
+        return position.isPresent() && other.position.isPresent()
+                ? CopyOrder.of(position.get(), other.position.get())
+                : CopyOrder.CANNOT_TELL;
+    }
+
     public boolean includes(DataCopy other) {
-        return compares(other, (own, its) -> CopyOrder.of(own, its) == CopyOrder.INCLUDES);
+        return equals(other) && position.isPresent() || orderWith(other).isYes();
     }
 
+    public boolean lacksWritesOf(DataCopy other) {
+        return orderWith(other) == CopyOrder.LACKS;
+    }
+
+    /** If the writes of one are unread, an election would go by the Raft logs. */
     public boolean isPreferredTo(DataCopy other) {
-        return compares(other, CopyOrder::isPreferred);
+        return compares(
+                other,
+                (own, its) ->
+                        own.hasWrites() && its.hasWrites()
+                                ? CopyOrder.isPreferred(own, its)
+                                : own.end().isAfter(its.end()));
     }
 
+    /** Whether each is known to have writes that the other lacks. */
     public boolean hasOtherHistoryThan(DataCopy other) {
-        return compares(other, CopyOrder::historiesDiffer);
+        return lacksWritesOf(other) && other.lacksWritesOf(this);
     }
 
-    public boolean hasHigherRevisionThan(DataCopy other) {
-        return compares(other, Position::hasHigherRevisionThan);
+    /** For two readings of one member's files, which have the same log. */
+    public boolean reaches(DataCopy earlier) {
+        return compares(earlier, (own, its) -> !its.end().isAfter(own.end()));
     }
 
-    public boolean mayHaveSameWritesAs(DataCopy other) {
-        return compares(other, CopyOrder::mayHaveSameWrites);
+    /** Empty if its data does not show it. */
+    public Optional<Instant> lastWriteAt() {
+        return position.flatMap(Position::lastWriteAt);
     }
 
-    public boolean isRestored() {
-        return position.filter(Position::isRestored).isPresent();
-    }
-
-    /** Whether it has served since a restore by hand that replaced the other's history. */
-    public boolean hasServedSinceRestoreOver(DataCopy other) {
-        return compares(other, CopyOrder::hasServedSinceRestore);
+    /** False if a time is unknown, or both are within seconds. */
+    public boolean isWrittenAfter(DataCopy other) {
+        return compares(other, CopyOrder::isWrittenLater);
     }
 
     /** False if either position is unknown. */

@@ -76,8 +76,7 @@ record CopiesView(RecoveryPlan plan) {
         if (at.revision().isEmpty()) {
             return "revision unknown";
         }
-        long least = at.revision().getAsLong();
-        return "revision " + least + (at.highestRevision().orElse(least) > least ? "+" : "");
+        return "revision " + at.revision().getAsLong() + (at.hasLaterEntries() ? "+" : "");
     }
 
     private static String remark(DataCopy copy, Selection selection) {
@@ -126,6 +125,7 @@ record CopiesView(RecoveryPlan plan) {
                                         .map(Position::index)
                                         .filter(index -> index > 0)
                                         .orElse(null))
+                        .put("last_write_at", copy.lastWriteAt().map(Report::second).orElse(null))
                         .put("standing", standing(copy, selection.ranking()))
                         .put("used", selection.used().equals(Optional.of(copy)));
             }

@@ -1,8 +1,4 @@
-package data;
-
-import com.google.protobuf.ByteString;
-
-import image.Message;
+package image;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,7 +11,7 @@ import java.util.function.Predicate;
  * An entry of the Raft log. The field numbers are those of etcd 3.5.35 (raft/raftpb/raft.proto, and
  * raft_internal.proto and rpc.proto in api/etcdserverpb).
  */
-record WalEntry(long term, long index, Message request) {
+public record WalEntry(long term, long index, Message request) {
     private static final int TARGET_MOD_REVISION = 2;
     private static final int ALARM_GET = 0;
     private static final int ALARM_ACTIVATE = 1;
@@ -26,13 +22,14 @@ record WalEntry(long term, long index, Message request) {
      *
      * @param condition whether it certainly takes effect, given the revision of each key
      */
-    record Write(String key, Optional<ByteString> value, Predicate<Map<String, Long>> condition) {
-        boolean changes(Map<String, Long> revisions) {
+    public record Write(
+            String key, Optional<byte[]> value, Predicate<Map<String, Long>> condition) {
+        public boolean changes(Map<String, Long> revisions) {
             return condition.test(revisions) && (value.isPresent() || revisions.containsKey(key));
         }
     }
 
-    static WalEntry parse(byte[] record) {
+    public static WalEntry parse(byte[] record) {
         Message entry = new Message(record);
         boolean isNormal = entry.number(1) == 0;
         return new WalEntry(
@@ -42,7 +39,7 @@ record WalEntry(long term, long index, Message request) {
     }
 
     /** Whether it raises or disarms the alarm NOSPACE. Empty if it does neither. */
-    Optional<Boolean> quotaAlarm() {
+    public Optional<Boolean> quotaAlarm() {
         Message alarm = new Message(isV2() ? new byte[0] : request.bytes(10));
         return Optional.of(alarm.number(1) == ALARM_ACTIVATE)
                 .filter(any -> alarm.number(1) != ALARM_GET && alarm.number(3) == ALARM_NOSPACE);
@@ -52,7 +49,12 @@ record WalEntry(long term, long index, Message request) {
         return !request.all(2).isEmpty();
     }
 
-    List<Write> writes() {
+    /** Whether its writes depend on a comparison. */
+    boolean isConditional() {
+        return !isV2() && !new Message(request.bytes(6)).all(1).isEmpty();
+    }
+
+    public List<Write> writes() {
         List<Write> writes = new ArrayList<>();
         if (isV2()) {
             return writes;
@@ -77,11 +79,7 @@ record WalEntry(long term, long index, Message request) {
             List<Write> writes) {
         for (byte[] bytes : parent.all(putField)) {
             Message put = new Message(bytes);
-            writes.add(
-                    new Write(
-                            text(put.bytes(1)),
-                            Optional.of(ByteString.copyFrom(put.bytes(2))),
-                            condition));
+            writes.add(new Write(text(put.bytes(1)), Optional.of(put.bytes(2)), condition));
         }
         for (byte[] deletion : parent.all(putField + 1)) {
             writes.add(

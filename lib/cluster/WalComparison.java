@@ -1,0 +1,101 @@
+package cluster;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Looks for the other copy's last writes in this copy's WAL. A WAL is never compacted, so it shows
+ * every request after the first one that both have.
+ */
+record WalComparison(Position own, Position other) {
+
+    /** Empty if this WAL does not decide. */
+    Optional<CopyOrder> result() throws Writes.Unreadable {
+        List<LoggedEntry> wal = own.usableWal(0);
+        if (wal.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<CopyOrder> result = byEntries();
+        if (result.isEmpty() && other.writes().keys().isPresent()) {
+            result = byRecords(wal);
+        }
+        boolean isDatabaseAhead = own.writes().applied() > wal.get(wal.size() - 1).index();
+        return result.filter(order -> order.isYes() || !isDatabaseAhead);
+    }
+
+    /** Two logs that share an entry share all earlier ones (Raft, 5.3). */
+    private Optional<CopyOrder> byEntries() {
+        List<LoggedEntry> theirs = other.writes().wal();
+        if (theirs.isEmpty() || theirs.get(theirs.size() - 1).index() < other.writes().applied()) {
+            return Optional.empty();
+        }
+        for (int n = theirs.size() - 1; n >= 0; n--) {
+            LoggedEntry entry = theirs.get(n);
+            List<LoggedEntry> ours = own.usableWal(entry.index() - 1);
+            boolean isShared =
+                    entry.request() != 0
+                            && !ours.isEmpty()
+                            && ours.get(0).index() == entry.index()
+                            && ours.get(0).request() == entry.request();
+            if (isShared) {
+                return Optional.of(
+                        theirs.subList(n + 1, theirs.size()).stream()
+                                .filter(later -> !later.writes().isEmpty())
+                                .findFirst()
+                                .map(lacked -> ofLacked(own, other, lacked))
+                                .orElse(CopyOrder.INCLUDES));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** An entry that a later leader has replaced may never have been acknowledged. */
+    static CopyOrder ofLacked(Position own, Position other, LoggedEntry first) {
+        boolean isReplaced = first.index() > other.commit() && own.index() >= first.index();
+        return isReplaced ? CopyOrder.CANNOT_TELL : CopyOrder.LACKS;
+    }
+
+    private Optional<CopyOrder> byRecords(List<LoggedEntry> wal) throws Writes.Unreadable {
+        Map<Write, Long> indexes = indexesOf(wal);
+        List<StoredWrite> tail = other.writes().tail();
+        List<StoredWrite> shared =
+                tail.stream()
+                        .filter(record -> record.isUnique() && indexes.containsKey(record.write()))
+                        .toList();
+        if (shared.isEmpty()) {
+            return Optional.empty();
+        }
+        StoredWrite anchor = shared.get(0);
+        long anchorIndex = indexes.get(anchor.write());
+        // A compaction beyond the anchor can have dropped the record of a deletion.
+        boolean isCertain = other.writes().keys().orElseThrow().compacted() <= anchor.revision();
+        for (StoredWrite record : tail.subList(0, tail.indexOf(shared.get(shared.size() - 1)))) {
+            long least = record.isAfter(anchor) ? anchorIndex : 0;
+            if (indexes.getOrDefault(record.write(), -1L) >= least) {
+                continue;
+            }
+            if (!record.write().isDeletion()) {
+                return Optional.of(CopyOrder.LACKS);
+            }
+            // The WAL does not name the keys that a range or an expired lease has deleted.
+            isCertain &= !record.isAfter(anchor) || record.write().isHeartbeat();
+        }
+        for (LoggedEntry entry : other.writes().wal(other.writes().applied(), Long.MAX_VALUE)) {
+            for (Write write : entry.writes()) {
+                if (indexes.getOrDefault(write, -1L) < anchorIndex) {
+                    return Optional.of(ofLacked(own, other, entry));
+                }
+            }
+        }
+        return isCertain ? Optional.of(CopyOrder.INCLUDES) : Optional.empty();
+    }
+
+    /** By write, its last entry. */
+    static Map<Write, Long> indexesOf(List<LoggedEntry> wal) {
+        Map<Write, Long> indexes = new HashMap<>();
+        wal.forEach(entry -> entry.writes().forEach(write -> indexes.put(write, entry.index())));
+        return indexes;
+    }
+}
