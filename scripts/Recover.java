@@ -165,7 +165,8 @@ public final class Recover extends ReportingCommand {
                                 ops.console(),
                                 subject.nameOnThisMachine())) {
             Wiring wiring = wire(ops, subject, givenNodes.orElse(file), databases);
-            RecoveryRun recovery = new RecoveryRun(request(), plan.named(), wiring);
+            Request request = new Request(target, stopNodes, isAbort, false);
+            RecoveryRun recovery = new RecoveryRun(request, plan.named(), wiring);
             Dialogue dialogue = new Dialogue(ops, recovery, stores, showsTable());
             view = Optional.of(dialogue);
             Outcome outcome = dialogue.runOrExplain(plan);
@@ -174,13 +175,6 @@ public final class Recover extends ReportingCommand {
             }
             return outcome;
         }
-    }
-
-    /** A script that passes only --yes must stop where it stopped before there were rebuilds. */
-    private Request request() {
-        boolean isNewUsage = target.isPresent() || !stopNodes.isEmpty();
-        return new Request(
-                target, isNewUsage || !plan.isYes() || plan.isNamed(), stopNodes, isAbort, false);
     }
 
     private Wiring wire(Context ops, Subject subject, NodeCommands functions, Databases databases) {

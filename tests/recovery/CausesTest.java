@@ -346,10 +346,8 @@ class CausesTest extends RecoverFixture {
     void a_plain_yes_repairs_nothing_and_leads_to_the_plan(String name) throws IOException {
         replay(name);
         Harness.Ran ran = recover("--yes");
-        assertEquals(
-                List.of(true, false),
-                List.of(ran.code() >= 20, ran.next().get(0).contains("--yes")));
-        assertTrue(ran.next().get(0).contains(" recover"), ran.shown());
+        assertTrue(ran.errors().contains("LOSS_NOT_CONFIRMED"), ran.shown());
+        assertEquals(recover().planId(), ran.planId());
         assertNothingChanged();
     }
 

@@ -110,21 +110,39 @@ class NewestCopyTest extends ModelFixture {
 
     @Tag("ci")
     @Test
-    void a_plain_yes_and_the_command_that_it_prints_still_restore_the_snapshot_set() {
+    void a_plain_yes_refuses_and_prints_the_command_for_the_same_plan() {
         start(ALL_LOST, "OLDER", "NEWER");
-        assertEquals(List.of("s3_backup"), outage.recover().texts("rebuilds", "from"));
-        outage.recover("--yes", "--plan", outage.recover("--yes").mustEnd("refused", 20).planId())
-                .mustEnd("done", 0);
-        assertEquals(Combination.keys(2), outage.keys());
+        Harness.Ran plan = outage.recover();
+
+        Harness.Ran refused = outage.recover("--yes").mustEnd("refused", 20);
+
+        assertEquals(List.of(), outage.nodes.changes);
+        assertEquals(plan.next(), refused.next());
+        outage.recover("--yes", "--plan", refused.planId()).mustEnd("done", 0);
+        assertEquals(Combination.keys(5), outage.keys());
     }
 
     @Tag("ci")
-    @Test
-    void a_plain_yes_does_not_wait_for_a_leader_that_cannot_exist() {
-        start("CURRENT DAMAGED NO_VOLUME", "MISSING", "OLDER");
-        Harness.Ran ran = outage.recover("--yes");
-        assertTrue(ran.code() >= 20 && ran.next().get(0).contains(" recover"), ran.shown());
-        assertRecovers(Combination.ALL);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_plain_yes_finishes_around_a_survivor_with_a_set_and_without_the_other_nodes(
+            boolean hasFailedVolume) {
+        Combination faults =
+                Combination.parse("CURRENT LATE_NODE LATE_NODE set=OLDER backup=OLDER damage=WAL");
+        String b = RecoverFixture.main("b");
+        String c = RecoverFixture.main("c");
+        outage =
+                new ModelOutage(
+                        faults,
+                        home,
+                        world ->
+                                hasFailedVolume
+                                        ? world.withVolume(c, volume -> volume.state("error"))
+                                        : world.without(b).without(c));
+
+        outage.recover("--yes").mustEnd("done", 0);
+
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     @Tag("ci")

@@ -58,21 +58,20 @@ class RebuildTest extends RebuildFixture {
     }
 
     @Test
-    void a_plain_yes_stops_and_leads_to_the_plan() {
+    void a_plain_yes_does_not_rejoin_without_a_snapshot_set() {
         start(SURVIVOR);
-        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
-        assertEquals(List.of("DECISION_NEEDED"), ran.errors());
-        assertTrue(ran.next().get(0).contains("recover"), ran.shown());
-        recover("--yes").mustEnd("refused", 20);
-        assertEquals("", calls());
-        assertEquals(List.of(), account.made());
-        recover(confirming()).mustEnd("done", 0);
+
+        Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
+
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), ran.errors());
+        assertEquals(recover().next(), ran.next());
+        assertNothingChanged();
     }
 
     @Test
     void a_plain_yes_does_not_restore_an_S3_backup() {
         start(NO_VOLUME);
-        assertEquals(List.of("DECISION_NEEDED"), recover("--yes").errors());
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes", "--to", BACKUP).errors());
         assertEquals("", calls());
         assertEquals(List.of(), account.made());

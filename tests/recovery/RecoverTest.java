@@ -264,7 +264,7 @@ class RecoverTest extends RecoverFixture {
         World old = THREE.plus(Worlds.set("old", THREE, Instant.now().minus(Duration.ofDays(1))));
         start(old.without(main("a")).without(main("b")).without(main("c")).plus(backupOfNow()));
         Harness.Ran asked = recover("--yes").mustEnd("refused", 20);
-        assertTrue(asked.warnings().contains("BACKUP_NEWER"), asked.shown());
+        assertEquals(recover().planId(), asked.planId());
         assertNothingChanged();
         recover("--yes", "--plan", asked.planId()).mustEnd("done", 0);
     }
@@ -284,16 +284,6 @@ class RecoverTest extends RecoverFixture {
         nodes.on("stop_etcd").answer();
         assertEquals(List.of("STEP_REPEATS"), recover("--yes").mustEnd("partial", 21).errors());
         assertEquals(1, nodes.changes.stream().filter("stop_etcd"::equals).count());
-    }
-
-    @Test
-    void without_a_snapshot_set_it_saves_the_survivor_and_asks() {
-        start(THREE.without(main("b")).without(main("c")));
-        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
-        assertEquals(List.of("DECISION_NEEDED"), ran.errors());
-        assertTrue(ran.next().get(0).contains("recover"), "the plan for a rejoin");
-        assertTrue(ran.next().get(1).contains("--export"), ran.shown());
-        assertFalse(nodes.changes.contains("stop_etcd"));
     }
 
     @Test

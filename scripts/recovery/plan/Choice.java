@@ -18,29 +18,36 @@ import java.util.Optional;
  * @param isOnNodes whether its steps follow from what the nodes report. Otherwise they are those of
  *     {@code steps.RecoveryPlanner}
  * @param selection empty if no copies had to be compared
+ * @param hasSet whether a snapshot set could restore the quorum instead
  */
 public record Choice(
         String etcd,
         boolean isOnNodes,
         Optional<Rebuild> rebuild,
         Optional<Selection> selection,
-        Optional<Halt> refusal) {
+        Optional<Halt> refusal,
+        boolean hasSet) {
     static Choice onVolumes(String etcd) {
-        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty());
+        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty(), false);
     }
 
     /** The quorum keeps its data, and the other members are added to it. */
     static Choice onNodes(String etcd) {
-        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty());
+        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty(), false);
     }
 
     static Choice of(Rebuild rebuild) {
         return new Choice(
-                rebuild.etcd(), true, Optional.of(rebuild), Optional.empty(), Optional.empty());
+                rebuild.etcd(),
+                true,
+                Optional.of(rebuild),
+                Optional.empty(),
+                Optional.empty(),
+                false);
     }
 
     Choice after(Selection compared) {
-        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal);
+        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal, hasSet);
     }
 
     /** The members keep their own data, whatever else the ranking has. */
@@ -49,8 +56,17 @@ public record Choice(
         return newest.isEmpty() ? this : after(new Selection(ranking, newest));
     }
 
+    Choice besideSet() {
+        return new Choice(etcd, isOnNodes, rebuild, selection, refusal, true);
+    }
+
+    /** A rejoin that replaces no data keeps the same writes as a restore of the set's volumes. */
+    boolean needsReview() {
+        return rebuild.filter(each -> !(hasSet && each.keepsEveryMember())).isPresent();
+    }
+
     Choice toNodes() {
-        return new Choice(etcd, true, rebuild, selection, refusal);
+        return new Choice(etcd, true, rebuild, selection, refusal, hasSet);
     }
 
     /** With the data loss that the audit has found. */
@@ -64,7 +80,7 @@ public record Choice(
                 rebuild.filter(each -> leavesWrites && !each.keepsData())
                         .filter(each -> each.loss().compareTo(DataLoss.POSSIBLE) < 0)
                         .map(each -> each.with(DataLoss.POSSIBLE));
-        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal);
+        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal, hasSet);
     }
 
     Choice refused(ProblemCode code, String why) {
@@ -72,7 +88,7 @@ public record Choice(
     }
 
     Choice refused(Halt why) {
-        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why));
+        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why), hasSet);
     }
 
     /** Whether copies were compared, and none can be used or chosen. */

@@ -54,7 +54,8 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
 
     /**
      * Why a run may not begin unless its operator has seen this very plan. A plain --yes accepts
-     * the data loss of a first plan, but no rebuild and no sign of newer data.
+     * the data loss of a first plan, but no sign of newer data, and nothing that replaces data on a
+     * node.
      *
      * @param target the recovery point after --to in this run
      */
@@ -71,7 +72,11 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
     }
 
     private boolean needsReview() {
-        boolean changesNodes = !plan.keys().isEmpty() || !now().toStop().isEmpty();
+        boolean changesNodes =
+                plan.strategy().choices().stream().anyMatch(Choice::needsReview)
+                        || plan.failedVolumes().stream()
+                                .anyMatch(failed -> failed.node().isPresent())
+                        || !now().toStop().isEmpty();
         boolean givesUpKnownData =
                 plan.copies().givenUp().stream()
                         .anyMatch(

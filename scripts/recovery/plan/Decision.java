@@ -107,11 +107,7 @@ record Decision(
                 Expectations.listed(etcd, now, false)
                         .filter(copy -> Consent.isRecorded(copy, now))
                         .isPresent();
-        if (missed.isEmpty()
-                || !etcd.equals(Reset.ETCD)
-                || !isUnused
-                || hasAcceptedLoss
-                || !mayRebuild()) {
+        if (missed.isEmpty() || !etcd.equals(Reset.ETCD) || !isUnused || hasAcceptedLoss) {
             return Optional.empty();
         }
         Optional<Rebuild> restore = goBacks.find(etcd, missed.get().name());
@@ -131,12 +127,11 @@ record Decision(
         EtcdRecord record = record(etcd);
         boolean hasShrunk = commits.votesNeeded() < now.etcd(etcd).quorum();
         // The snapshots from before a remount do not show the members that have joined it since.
-        boolean isUnknownToEc2 =
-                record.hasNewQuorum() || now.servesAfterRemount(etcd) || hasShrunk && mayRebuild();
+        boolean isUnknownToEc2 = record.hasNewQuorum() || now.servesAfterRemount(etcd) || hasShrunk;
         if (usual.restoresQuorum(etcd) && !isUnknownToEc2) {
             return Choice.onVolumes(etcd); // EtcdGuard asks whether this quorum has the right data.
         }
-        if (mayRebuild() && commits.isQuorumSeen()) {
+        if (commits.isQuorumSeen()) {
             if (commits.isOverQuota()) {
                 return Choice.of(Rebuild.keepingData(etcd, Origin.COMPACTION, List.of()));
             }
@@ -168,9 +163,6 @@ record Decision(
         if (now.disks(etcd).stream().anyMatch(disk -> disk.is(Kind.LEFTOVERS))) {
             return Choice.onVolumes(etcd);
         }
-        if (!mayRebuild()) {
-            return onVolumesOnly(etcd);
-        }
         List<MemberDisk> voters = Survivors.voters(etcd, now);
         // The members that a failed rejoin has added have no data.
         if (!now.commits(etcd).canElect(voters) || record(etcd).failedRejoin().isPresent()) {
@@ -185,17 +177,6 @@ record Decision(
             return methods(etcd).bySwitch();
         }
         return starting(etcd, voters).keepingMembers(ranking);
-    }
-
-    /** A plain --yes may not choose other data. It still must not leave writes of main behind. */
-    private Choice onVolumesOnly(String etcd) throws Halt {
-        boolean keepsMembers =
-                etcd.equals(Reset.ETCD)
-                        && !usual.volumeSteps().isEmpty()
-                        && !Survivors.all(etcd, now).isEmpty()
-                        && !record(etcd).hasChanged();
-        Choice choice = Choice.onVolumes(etcd);
-        return keepsMembers ? choice.keepingMembers(methods(etcd).ranking()) : choice;
     }
 
     /** Such a member is never replaced, because no other data would start either. */
@@ -275,17 +256,6 @@ record Decision(
     /** Whether the members and their volumes are known. */
     private boolean isClear(String etcd) {
         return now.isEveryMemberKnown() && MemberDisk.doubt(now.etcd(etcd)).isEmpty();
-    }
-
-    /** A plain --yes only continues what an earlier run has had confirmed. */
-    private boolean mayRebuild() {
-        boolean hasLeftVolumeSteps =
-                now.record().etcds().stream()
-                        .anyMatch(
-                                each -> each.failedRejoin().isPresent() || each.hasFailedVolume());
-        return goBacks.request().offersRebuilds()
-                || !now.record().confirmation().rebuilds().isEmpty()
-                || hasLeftVolumeSteps;
     }
 
     private void checkTargetIsUsed(List<Choice> choices) throws Halt {

@@ -79,10 +79,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
             return Optional.empty();
         }
         VolumeRepairs retiring =
-                VolumeRepairs.of(
-                        plan.now().afterFailedRemounts(remounted),
-                        history,
-                        request.offersRebuilds());
+                VolumeRepairs.of(plan.now().afterFailedRemounts(remounted), history);
         return Optional.of(onUsableVolumes(retiring.expected(), history, plan.strategy().doubts()))
                 .filter(then -> then.refusal().isEmpty())
                 .map(then -> withFailedVolumes(then, retiring.now(), retiring.failed()))
@@ -102,7 +99,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
     }
 
     private RecoveryPlan withRepairs(Observation now, History history, List<Doubt> doubts) {
-        VolumeRepairs repairs = VolumeRepairs.of(now, history, request.offersRebuilds());
+        VolumeRepairs repairs = VolumeRepairs.of(now, history);
         RecoveryPlan plan = afterRepairs(repairs, doubts);
         plan = withMainFirst(plan, repairs, doubts).orElse(plan);
         plan = withFailedVolumes(plan, now, repairs.failed());
@@ -179,10 +176,10 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
                         ? List.of()
                         : repairs.only(each -> !wouldInterruptMain(each)).harmless();
         if (harmless.isEmpty()) {
-            return then.withoutRebuilds(List.of()).after(repairs, harmless).refused(obstacle.get());
+            return then.postponed(List.of()).after(repairs, harmless).refused(obstacle.get());
         }
         String note = "Another plan follows these steps. " + obstacle.get().getMessage();
-        return then.withoutRebuilds(List.of(Problem.warning(obstacle.get().code(), "", note)))
+        return then.postponed(List.of(Problem.warning(obstacle.get().code(), "", note)))
                 .after(repairs, harmless);
     }
 
@@ -229,21 +226,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
 
     /** The planner for a whole run that begins in this state. */
     public Planner forRun(Optional<String> planId, Observation now) {
-        Planner planner =
-                GoBacks.isRetry(planId, now) ? new Planner(request.asRetry(), readings) : this;
-        return planId.map(id -> planner.forPlanId(id, now)).orElse(planner);
-    }
-
-    /** A plain --yes that stops prints the id of its own plan. That id still selects that plan. */
-    private Planner forPlanId(String id, Observation now) {
-        Planner plain = new Planner(request.withoutRebuilds(), readings);
-        if (plan(now, History.NONE).id().equals(id)) {
-            return this;
-        }
-        RecoveryPlan onVolumes = plain.plan(now, History.NONE);
-        boolean isContinued =
-                new Consent(onVolumes).knows(id) && !now.record().confirmation().points().isEmpty();
-        return onVolumes.id().equals(id) || isContinued ? plain : this;
+        return GoBacks.isRetry(planId, now) ? new Planner(request.asRetry(), readings) : this;
     }
 
     /** The steps back to the state before the recovery, or the reason why there are none. */
@@ -319,6 +302,8 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         }
         CopyList listed = copies;
         choices.replaceAll(choice -> choice.withLossOf(listed));
+        choices.replaceAll(
+                choice -> usual.restoresQuorum(choice.etcd()) ? choice.besideSet() : choice);
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));

@@ -86,7 +86,7 @@ public record RecoveryPlan(
     }
 
     /** What is left of it if its steps are not taken yet. */
-    RecoveryPlan withoutRebuilds(List<Problem> notes) {
+    RecoveryPlan postponed(List<Problem> notes) {
         return with(strategy.postponed(notes), List.of(), Revisions.NONE, Optional.empty());
     }
 
@@ -185,7 +185,7 @@ public record RecoveryPlan(
                 proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
     }
 
-    /** The keys of the rebuilds and repairs, which a plain --yes does not confirm. */
+    /** The keys of the rebuilds and repairs. */
     public List<String> keys() {
         List<String> keys = new ArrayList<>(rebuilds().stream().map(Rebuild::key).toList());
         failedVolumes.forEach(volume -> keys.add(volume.key()));

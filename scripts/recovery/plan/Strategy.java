@@ -165,11 +165,6 @@ public record Strategy(
         return volumeSteps().stream().anyMatch(QuestionStep.class::isInstance);
     }
 
-    /** Whether the steps end by asking for a backup, because no snapshot set can be restored. */
-    public boolean asksForBackup() {
-        return volumeSteps().stream().anyMatch(Step::asksForBackup);
-    }
-
     /** The latest comparison of the S3 backup with the survivors, in this plan or before it. */
     public BackupLead backupLead(String etcd, RecoveryRecord record) {
         Optional<Boolean> isAhead = selection(etcd).flatMap(found -> found.isBackupAhead(copies));

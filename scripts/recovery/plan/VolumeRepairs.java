@@ -20,17 +20,8 @@ import java.util.function.Predicate;
  * retired volume is as good as deleted.
  */
 record VolumeRepairs(List<FailedVolume> failed, Observation now, History history) {
-    /**
-     * @param offersRebuilds false for a plain --yes, whose steps on volumes replace a failed volume
-     *     that no node holds
-     */
-    static VolumeRepairs of(Observation now, History history, boolean offersRebuilds) {
+    static VolumeRepairs of(Observation now, History history) {
         List<FailedVolume> failed = new ArrayList<>(FailedVolume.in(now));
-        failed.removeIf(
-                each ->
-                        !offersRebuilds
-                                && each.node().isEmpty()
-                                && !now.record().of(each.etcd()).hasFailedVolume());
         // Each repair that succeeds gives the next one a member more to spare.
         failed.sort(
                 Comparator.comparing((FailedVolume each) -> history.stuck().contains(each.id()))

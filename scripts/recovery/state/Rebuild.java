@@ -149,6 +149,10 @@ public record Rebuild(
         return origin == Origin.SURVIVORS || origin == Origin.LONE_SNAPSHOT;
     }
 
+    public boolean keepsEveryMember() {
+        return origin == Origin.SURVIVORS && discarded.isEmpty();
+    }
+
     public boolean restoresBackup() {
         return origin == Origin.SNAPSHOT_SET
                 || origin == Origin.S3_BACKUP

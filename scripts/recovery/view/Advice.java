@@ -92,8 +92,7 @@ public record Advice(
 
     private Outcome planned() {
         suggestEnablingIo();
-        run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
-        report.next(confirmation());
+        suggestConfirmation();
         suggestBestCopies();
         if (hasDoubt(ProblemCode.CLUSTER_RESET) && !run.now().serves("main")
                 || Expectations.missed("main", run.now()).isPresent()
@@ -126,8 +125,10 @@ public record Advice(
         }
     }
 
-    private String confirmation() {
-        return commands.same(List.of("--yes", "--plan", run.plan().id()));
+    /** Only for a plan that this run shows. A backup with later writes is offered first. */
+    private void suggestConfirmation() {
+        run.plan().backupAhead().ifPresent(name -> report.next(recover("--to", name)));
+        report.next(commands.same(List.of("--yes", "--plan", run.plan().id())));
     }
 
     /** It has no --yes, so it shows its plan first. */
@@ -250,7 +251,7 @@ public record Advice(
     private void suggestAfter(Halt halt) {
         switch (halt.code()) {
             case DECISION_NEEDED -> suggestDecision();
-            case LOSS_NOT_CONFIRMED -> report.next(confirmation());
+            case LOSS_NOT_CONFIRMED -> suggestConfirmation();
             case QUORUM_ANSWERS -> {
                 report.next("kubectl get namespaces");
                 if (!run.plan().failedVolumes().isEmpty()) {
@@ -468,10 +469,6 @@ public record Advice(
 
     private void suggestDecision() {
         Strategy strategy = run.plan().strategy();
-        // Without --yes, recover would plan a rebuild.
-        if (!run.request().offersRebuilds() && strategy.asksForBackup()) {
-            report.next(commands.same(List.of()));
-        }
         report.next(steps.line(strategy.volumeSteps().get(0), cluster(), store));
         strategy.onVolumes().aid().ifPresent(aid -> report.next(steps.line(aid, cluster(), store)));
     }
@@ -504,9 +501,8 @@ public record Advice(
             options.addAll(List.of("--stop-node", node));
         }
         Causes causes = run.plan().causes();
-        boolean isRepairWithheld = !run.request().offersRebuilds() && causes.mayBeRepaired();
         String again = commands.same(options);
-        if (!hung.isEmpty() || isRepairWithheld) {
+        if (!hung.isEmpty()) {
             return again;
         }
         Optional<String> ofCause =
