@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
+import practice.Refusal;
 
 import support.Harness;
 
@@ -150,5 +152,14 @@ class UnreadCopyTest extends ModelFixture {
 
         assertFalse(ran.err().contains("Reading s3://"), ran.err());
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLANK BLANK BLANK, 2", "CURRENT BLANK BLANK, 7"})
+    void blank_volumes_are_recovered_although_no_snapshot_may_be_read(String members, int keys) {
+        start(members, "OLDER", "MISSING");
+        outage.account.cloud().refuse(Refusal.parse("deny=ebs:ListSnapshotBlocks"));
+
+        assertRecovers(keys);
     }
 }

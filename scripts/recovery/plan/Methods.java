@@ -126,7 +126,12 @@ final class Methods {
                                 problem ->
                                         problem.is(ProblemCode.DATA_UNREAD)
                                                 && problem.resource().isEmpty());
+        // Those steps take a volume for blank only once they have read its snapshot.
+        boolean hidesBlankVolume =
+                !planning.nodeReport(name).empty().isEmpty()
+                        && (!isReadable || sources.readings().areSnapshotsRefused());
         if (etcd.isAtHome(now.facts())
+                || hidesBlankVolume
                 || hasFailedVolume()
                 || hasStrayMember()
                 || lacksNodes && isReadable) {
