@@ -161,8 +161,8 @@ public enum ProblemCode implements ReportCode {
     LEADER("tagging volumes does not start etcd",
             "start the restored members, then confirm one leader and identical data before continuing: ."
                     + " runbooks/commands.sh; start_etcd NODE NODE; wait_until 300 same_data NODE NODE"),
-    REVISION("the etcd revision went back, so Kubernetes components keep stale caches",
-            "restart API servers, controllers and kubelets only if the revision went back (see runbooks/after-a-restore.md, Procedure)"),
+    REVISION("the etcd revision may have gone back, so Kubernetes components can keep stale caches",
+            "restart API servers, controllers and kubelets (see runbooks/after-a-restore.md, Procedure)"),
     EXPECTED_TIME("the estimated duration of the restore steps, if known", ""),
     LAZY_LOAD("a restored volume is slow until every block has been read", "preload it with --init-rate 300"),
     OVERRIDDEN("an option disabled a safety check; acknowledged writes may be lost", ""),

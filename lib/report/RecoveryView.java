@@ -64,7 +64,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
         if (report.outcome() == Outcome.DONE) {
             rows.add(Row.labelled("etcd revision", revision()));
         } else if (point.revisionGoesBack() && report.command().equals("restore-volume")) {
-            String goes = point.loss() == DataLoss.POSSIBLE ? "May go" : "Goes";
+            String goes = isAllOlder() ? "Goes" : "May go";
             rows.add(
                     Row.labelled(
                             "etcd revision",
@@ -165,17 +165,19 @@ record RecoveryView(Report report, RecoveryPoint point) {
                 : "Discards the data of " + String.join(", ", point.discarded()) + ".";
     }
 
+    /** Whether no data that outlived the outage is kept. */
+    private boolean isAllOlder() {
+        return point.loss() != DataLoss.POSSIBLE && point.survivors().isEmpty();
+    }
+
     private String revision() {
         if (point.revisionGoesBack()) {
-            return (point.loss() == DataLoss.POSSIBLE ? "May have gone back." : "Went back.")
+            return (isAllOlder() ? "Went back." : "May have gone back.")
                     + " Once etcd is up, restart the API servers, controllers and kubelets.";
         }
-        if (point.loss().compareTo(DataLoss.POSSIBLE) >= 0) {
-            return "Bumped above all earlier revisions, so watchers reload by themselves.";
-        }
-        return point.source().isEmpty() && !isRejoin()
-                ? "Did not go back."
-                : "Did not go back if member " + survivors() + " was up to date.";
+        return point.isBumped()
+                ? "Bumped above all earlier revisions, so watchers reload by themselves."
+                : "Did not go back.";
     }
 
     private Backup backup() {

@@ -1,5 +1,6 @@
 package restore;
 
+import cluster.EtcdCluster;
 import cluster.OwnTags;
 import cluster.Restores;
 import cluster.Snapshot;
@@ -49,16 +50,18 @@ public final class RecoveryPoints {
     }
 
     /**
-     * Whether a completed restore has set the revision back, because no volume survived.
+     * Whether a completed restore may have set the revision back, because too few volumes survived.
      *
-     * @param volumes the members' volumes
      * @param isRecent whether a volume was created during this incident
      */
-    public static boolean revisionWentBack(List<Volume> volumes, Predicate<Volume> isRecent) {
+    public static boolean revisionMayHaveGoneBack(EtcdCluster etcd, Predicate<Volume> isRecent) {
+        List<Volume> volumes = etcd.volumes();
         List<Volume> restored =
                 volumes.stream().filter(v -> isRecent.test(v) && !v.snapshot().isEmpty()).toList();
         Optional<Instant> begun = Times.earliest(restored, Volume::createdAt);
-        return begun.isPresent() && volumes.stream().noneMatch(v -> survived(v, begun.get()));
+        return begun.map(time -> volumes.stream().filter(v -> survived(v, time)).count())
+                .filter(survivors -> !RecoveryPoint.haveAllWrites(survivors, etcd.members().size()))
+                .isPresent();
     }
 
     /** A volume that was created after the restore began got its data from the restored quorum. */
@@ -70,12 +73,8 @@ public final class RecoveryPoints {
         Optional<Source> source = source();
         List<String> survivors = survivors();
         DataLoss loss = source.isEmpty() ? DataLoss.NONE : loss(survivors);
-        boolean goesBack =
-                switch (loss) {
-                    case NONE -> source.isPresent() && survivors.isEmpty();
-                    case NONE_IF_SURVIVOR_CURRENT -> false;
-                    case POSSIBLE, ALL_SINCE_SNAPSHOT -> true;
-                };
+        boolean isCurrent = RecoveryPoint.haveAllWrites(survivors.size(), request.members().size());
+        boolean goesBack = source.isPresent() && (!isCurrent || loss == DataLoss.POSSIBLE);
         return new RecoveryPoint(
                 request.cluster(), request.etcd(), source, survivors, discarded(), loss, goesBack);
     }

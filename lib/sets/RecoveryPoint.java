@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param discarded the members whose own data outlived the outage and is given up
  * @param revisionGoesBack whether clients must expect a lower revision than they have seen. It
  *     describes the whole restore, also in its second stage
+ * @param isBumped whether the revision is raised above any that clients have seen
  * @param salvage what is saved from a member's files, in words
  */
 public record RecoveryPoint(
@@ -22,6 +23,7 @@ public record RecoveryPoint(
         List<String> discarded,
         DataLoss loss,
         boolean revisionGoesBack,
+        boolean isBumped,
         Optional<String> salvage) {
 
     /** Which acknowledged writes are lost, from the best case to the worst. */
@@ -81,12 +83,33 @@ public record RecoveryPoint(
             List<String> discarded,
             DataLoss loss,
             boolean revisionGoesBack) {
-        this(cluster, etcd, source, survivors, discarded, loss, revisionGoesBack, Optional.empty());
+        this(
+                cluster,
+                etcd,
+                source,
+                survivors,
+                discarded,
+                loss,
+                revisionGoesBack,
+                false,
+                Optional.empty());
     }
 
     /** The same data, at a revision above any that clients have seen. */
     public RecoveryPoint bumped() {
-        return new RecoveryPoint(cluster, etcd, source, survivors, discarded, loss, false, salvage);
+        return new RecoveryPoint(
+                cluster, etcd, source, survivors, discarded, loss, false, true, salvage);
+    }
+
+    /** The same data, which is known to have every committed write. */
+    public RecoveryPoint current() {
+        return new RecoveryPoint(
+                cluster, etcd, source, survivors, discarded, loss, false, isBumped, salvage);
+    }
+
+    /** Every committed write is on a quorum, so this many members have all of them together. */
+    public static boolean haveAllWrites(long members, int ofAll) {
+        return 2 * members >= ofAll;
     }
 
     /** The same data, which is known to have every write in this member's intact WAL. */
@@ -101,6 +124,7 @@ public record RecoveryPoint(
                 discarded,
                 exact,
                 revisionGoesBack,
+                isBumped,
                 Optional.of(words));
     }
 }

@@ -41,7 +41,7 @@ record AfterRestore(PlanningState before, PlanBuilder plan) {
                         : "check the cluster, then restart the API servers, controllers and"
                                 + " kubelets, because the revision of "
                                 + String.join(" and ", regressed)
-                                + " goes back";
+                                + " may go back";
         return Optional.of(Question.AFTER_RESTORE.ask(what));
     }
 
@@ -66,7 +66,7 @@ record AfterRestore(PlanningState before, PlanBuilder plan) {
                 .filter(point -> point.etcd().equals(etcd.etcd()))
                 .findFirst()
                 .map(RecoveryPoint::revisionGoesBack)
-                .orElseGet(() -> RecoveryPoints.revisionWentBack(etcd.volumes(), this::isRecent));
+                .orElseGet(() -> RecoveryPoints.revisionMayHaveGoneBack(etcd, this::isRecent));
     }
 
     private boolean isRecent(Volume volume) {

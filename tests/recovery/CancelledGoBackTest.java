@@ -31,8 +31,8 @@ class CancelledGoBackTest extends RebuildFixture {
         recover(command).mustEnd("refused", 20);
         assertTrue(recover("--yes").code() >= 20);
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
-        assertEquals(List.of("survivors"), ran.texts("rebuilds", "from"));
-        assertEquals(Set.of(OLD), tokensOfMain());
+        assertEquals(List.of("survivors", "running_cluster"), ran.texts("rebuilds", "from"));
+        assertNoKeyLost("main");
     }
 
     @Test

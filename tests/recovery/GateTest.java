@@ -53,8 +53,9 @@ class GateTest extends ModelFixture {
 
         Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);
 
-        assertTrue(ran.warnings().contains("BACKUP_NEWER"), ran.shown());
         assertEquals(List.of(), outage.nodes.changes);
+        outage.recover("--yes", "--plan", ran.planId()).mustEnd("done", 0);
+        assertEquals(Combination.keys(IN_BACKUP), outage.keys());
     }
 
     @Test

@@ -73,8 +73,9 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void it_saves_first_and_starts_a_quorum_before_the_rest() {
+    void without_a_bump_it_saves_first_and_starts_a_quorum_before_the_rest() {
         start(LOST);
+        nodes.on("restore_support").answer("restore");
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
                 "save_members keep_backup stop_etcd start_quorum start_api_servers start_all",
@@ -413,8 +414,9 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void progress_follows_the_plan_and_reports_the_API_before_the_last_member() {
+    void without_a_bump_progress_reports_the_API_before_the_last_member() {
         start(LOST);
+        nodes.on("restore_support").answer("restore");
         List<String> expected = new ArrayList<>(recover().texts("planned_steps", "does"));
         expected.add(
                 expected.indexOf("start the API servers of the quorum") + 1,

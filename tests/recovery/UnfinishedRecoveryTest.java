@@ -48,7 +48,7 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     @Test
     void an_incident_is_closed_when_the_cluster_is_found_healthy() {
         start(LOST);
-        killAfter("start_all", "--yes");
+        killAfter("start_api_servers", "--yes");
         Harness.Ran ran = recover().mustEnd("healthy", 0);
         assertTrue(ran.out().contains("terraform import"), "the follow-up is still shown");
         recover("--yes").mustEnd("healthy", 0);

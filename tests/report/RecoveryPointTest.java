@@ -160,16 +160,17 @@ class RecoveryPointTest {
 
     static Stream<Arguments> restores() {
         return Stream.of(
-                Arguments.of(SURVIVOR, "--set night-1", false, true),
-                Arguments.of(SURVIVOR, "--set night-1 --discard-survivors", true, true),
-                Arguments.of(NO_SURVIVOR, "--set night-1", true, true),
-                Arguments.of(ONE_GONE, "--member c --empty", false, false));
+                Arguments.of(SURVIVOR, "--set night-1", "May have gone back.", true),
+                Arguments.of(SURVIVOR, "--set night-1 --discard-survivors", "Went back.", true),
+                Arguments.of(NO_SURVIVOR, "--set night-1", "Went back.", true),
+                Arguments.of(ONE_GONE, "--member c --empty", "Did not go back.", false));
     }
 
     @ParameterizedTest(name = "{1}: {2}")
     @MethodSource("restores")
-    void restarts_are_asked_for_only_if_the_revision_went_back(
-            World world, String options, boolean wentBack, boolean usesSnapshots) {
+    void restarts_are_asked_for_unless_the_revision_is_known_to_have_stayed(
+            World world, String options, String words, boolean usesSnapshots) {
+        boolean wentBack = !words.startsWith("Did not");
         try (RestoreFixture account = RestoreFixture.start(world)) {
             Harness.Ran ran = restore(account, options + " --yes").mustEnd("done", 0);
             List<String> codes = ran.texts("problems", "code");
@@ -179,7 +180,6 @@ class RecoveryPointTest {
         }
         try (RestoreFixture account = RestoreFixture.start(world)) {
             String table = flat(restore(account, options + " --yes -o table"));
-            String words = wentBack ? "Went back" : "Did not go back";
             assertTrue(table.contains("etcd revision " + words), table);
             assertEquals(wentBack, table.contains("restart the API servers"), table);
             assertTrue(table.contains("runbooks/after-a-restore.md"), table);

@@ -118,7 +118,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
             Instant lastBackup =
                     now.store(etcd.etcd()).flatMap(BackupStore::newestAt).orElse(Instant.MAX);
             Predicate<Volume> isUnused = volume -> volume.createdAt().isAfter(lastBackup);
-            if (RecoveryPoints.revisionWentBack(etcd.volumes(), isUnused)) {
+            if (RecoveryPoints.revisionMayHaveGoneBack(etcd, isUnused)) {
                 now.record().of(etcd.etcd()).bump(EtcdRecord.Bump.OWED);
             }
         }

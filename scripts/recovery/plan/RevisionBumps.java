@@ -3,10 +3,13 @@ package scripts.recovery.plan;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.EtcdRecord.BackupLead;
 import scripts.recovery.state.EtcdRecord.Bump;
+import scripts.recovery.state.EtcdRecord.Currency;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.StagedData;
 
@@ -24,7 +27,7 @@ import java.util.Optional;
  * Clients can write during the copy, so the followers stop first, and the stopped databases are
  * checked before the switch.
  */
-record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
+public record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
     RecoveryPlan.Revisions all() {
         return new RecoveryPlan.Revisions(recoveryPoints(), due(), warnings());
     }
@@ -39,6 +42,7 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
                             || strategy.copies().isBackupAhead(etcd)
                             || point(etcd)
                                     .filter(p -> p.revisionGoesBack() || isInDoubt)
+                                    .filter(p -> !keepsApiUp(p))
                                     .isPresent();
             boolean isIncluded = strategy.plans(etcd, r -> r.isBump() || r.replacesDatabase());
             if (goesBack && !isIncluded && !isBumped(etcd) && mayBump(etcd)) {
@@ -46,6 +50,62 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
             }
         }
         return due;
+    }
+
+    /**
+     * An API that is in use is not stopped only because a survivor may have been behind: not for
+     * events, and not if an earlier release has started it.
+     */
+    private boolean keepsApiUp(RecoveryPoint point) {
+        boolean isExempt =
+                Observation.isExpendable(point.etcd())
+                        || record(point.etcd()).currency() == Currency.NOT_CHECKED;
+        return isExempt
+                && point.loss() == DataLoss.NONE_IF_SURVIVOR_CURRENT
+                && now.serves("main")
+                && !now.isApiHeld();
+    }
+
+    /** Whether the planned data includes the WALs of so many members that no write is missing. */
+    public static boolean hasAllWrites(String etcd, Strategy strategy, Observation now) {
+        Optional<DataCopy> used = strategy.selection(etcd).flatMap(Selection::used);
+        if (used.isEmpty()
+                || !strategy.plans(
+                        etcd, each -> each.loss() == DataLoss.NONE_IF_SURVIVOR_CURRENT)) {
+            return false;
+        }
+        Ranking ranking = strategy.selection(etcd).orElseThrow().ranking();
+        long members =
+                ranking.copies().stream()
+                        .filter(
+                                copy ->
+                                        copy.equals(used.get())
+                                                || isWholeWal(copy, etcd, now)
+                                                        && ranking.isCurrent(copy)
+                                                        && used.get().includes(copy))
+                        .map(DataCopy::member)
+                        .distinct()
+                        .count();
+        return RecoveryPoint.haveAllWrites(members, now.disks(etcd).size());
+    }
+
+    /** A position without a term is only a lower bound. The fsck of a remount can cut a WAL. */
+    private static boolean isWholeWal(DataCopy copy, String etcd, Observation now) {
+        return copy.is(DataCopy.Kind.MEMBER, DataCopy.Kind.DAMAGED_MEMBER)
+                && copy.position().filter(at -> at.end().term() > 0).isPresent()
+                && now.record().of(etcd).volumeRepair(copy.name()).isEmpty();
+    }
+
+    private boolean isCurrent(Rebuild rebuild) {
+        EtcdRecord record = record(rebuild.etcd());
+        Optional<String> latest =
+                record.begun()
+                        .filter(each -> !each.keepsData())
+                        .or(record::rebuilt)
+                        .map(Rebuild::key);
+        return hasAllWrites(rebuild.etcd(), strategy, now)
+                || record.currency() == Currency.CURRENT
+                        && latest.equals(Optional.of(rebuild.key()));
     }
 
     private EtcdRecord record(String etcd) {
@@ -58,7 +118,10 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
                 strategy.rebuild(etcd)
                         .filter(rebuild -> !rebuild.keepsData())
                         .or(record(etcd)::rebuilt)
-                        .flatMap(rebuild -> rebuild.point(now.cluster()));
+                        .flatMap(
+                                rebuild ->
+                                        rebuild.point(now.cluster())
+                                                .map(p -> isCurrent(rebuild) ? p.current() : p));
         Optional<RecoveryPoint> soFar =
                 rebuilt.or(() -> record(etcd).restored().map(point -> point.result(etcd, now)));
         return strategy.restorePoints().stream()
@@ -88,13 +151,16 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
     List<RecoveryPoint> recoveryPoints() {
         return now.etcdNames().stream()
                 .flatMap(etcd -> point(etcd).stream())
-                .map(p -> p.revisionGoesBack() && isCovered(p.etcd()) ? p.bumped() : p)
+                .map(p -> p.revisionGoesBack() && isCovered(p) ? p.bumped() : p)
                 .toList();
     }
 
     /** Whether the revision has been bumped, or certainly will be. */
-    private boolean isCovered(String etcd) {
-        boolean isPlanned = !now.record().hasEnded() && mayBump(etcd);
+    private boolean isCovered(RecoveryPoint point) {
+        String etcd = point.etcd();
+        boolean isIncluded = strategy.plans(etcd, Rebuild::replacesDatabase);
+        boolean isPlanned =
+                !now.record().hasEnded() && mayBump(etcd) && (isIncluded || !keepsApiUp(point));
         return isBumped(etcd) || isPlanned && support(etcd) == RestoreSupport.BUMP;
     }
 
@@ -105,15 +171,19 @@ record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
             if (!point.revisionGoesBack() || now.record().hasEnded()) {
                 continue;
             }
-            String why =
-                    mayBump(point.etcd())
-                            ? "It is not known yet whether the nodes can bump it."
-                            : "The nodes cannot bump it. That needs etcdctl 3.5.10 or etcdutl.";
+            String why = "The nodes cannot bump it. That needs etcdctl 3.5.10 or etcdutl.";
+            if (mayBump(point.etcd())) {
+                why =
+                        keepsApiUp(point)
+                                ? "A bump would stop the API."
+                                : "It is not known yet whether the nodes can bump it.";
+            }
+            String goes = point.survivors().isEmpty() ? " goes back. " : " may go back. ";
             warnings.add(
                     Problem.warning(
                             ProblemCode.REVISION,
                             point.etcd(),
-                            "The revision of " + point.etcd() + " goes back. " + why,
+                            "The revision of " + point.etcd() + goes + why,
                             "Without a bump, restart the API servers, controllers and kubelets"
                                     + " afterwards. See runbooks/after-a-restore.md, Procedure"));
         }

@@ -12,6 +12,7 @@ import scripts.recovery.plan.Action;
 import scripts.recovery.plan.EtcdGuard;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.RevisionBumps;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -239,6 +240,9 @@ record ControlLoop(
                         .isPresent()) {
             record.begin(planned.get());
             plan.strategy().walEnds(etcd).ifPresent(record::sawWalEnds);
+            if (RevisionBumps.hasAllWrites(etcd, plan.strategy(), plan.now())) {
+                record.sawCurrentData();
+            }
             record.backupLead(plan.strategy().backupLead(etcd, seen.record()));
         }
     }

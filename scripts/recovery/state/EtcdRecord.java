@@ -37,6 +37,14 @@ public final class EtcdRecord {
         NOT_AHEAD
     }
 
+    /** Whether the data of the latest rebuild has every committed write. */
+    public enum Currency {
+        /** Releases up to 0.7.1 did not check, and started the API servers without a bump. */
+        NOT_CHECKED,
+        UNKNOWN,
+        CURRENT
+    }
+
     // Null stands for "none" in the stored record.
     private Long revisionBefore;
     private Long backupBefore;
@@ -56,6 +64,7 @@ public final class EtcdRecord {
     private Map<String, RaftPosition> walEnds = Map.of();
     private Bump bump = Bump.NOT_DONE;
     private BackupLead backupLead = BackupLead.NOT_COMPARED;
+    private Currency currency = Currency.NOT_CHECKED;
     private boolean isReplacedDataSaved;
     private boolean isStopped;
 
@@ -98,6 +107,7 @@ public final class EtcdRecord {
     public void restoring(RestorePoint point) {
         if (point.loss() != DataLoss.NONE || restored == null) {
             restored = point;
+            currency = Currency.UNKNOWN;
             rebuilt = null;
             returnSet = null;
             bump = bump == Bump.DONE ? Bump.NOT_DONE : bump;
@@ -114,6 +124,7 @@ public final class EtcdRecord {
             if (!rebuild.keepsData() && bump == Bump.DONE) {
                 bump = Bump.NOT_DONE;
             }
+            currency = rebuild.keepsData() ? currency : Currency.UNKNOWN;
             if (rebuild.isGoBack() && rebuilt != null && rebuilt.replacesDatabase()) {
                 // The earlier restore must not count as the commit of this one.
                 rebuilt = null;
@@ -219,6 +230,15 @@ public final class EtcdRecord {
 
     public void bump(Bump state) {
         bump = state;
+    }
+
+    public Currency currency() {
+        return currency;
+    }
+
+    /** A rejoin sets aside the members whose WALs have shown it. */
+    public void sawCurrentData() {
+        currency = Currency.CURRENT;
     }
 
     public BackupLead backupLead() {

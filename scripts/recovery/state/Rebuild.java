@@ -235,7 +235,6 @@ public record Rebuild(
         }
         List<String> kept = origin == Origin.LONE_SNAPSHOT ? List.of() : survivors;
         List<String> givenUp = discarded.stream().filter(member -> !kept.contains(member)).toList();
-        boolean goesBack = loss.compareTo(DataLoss.POSSIBLE) >= 0;
         return Optional.of(
                 new RecoveryPoint(
                         cluster,
@@ -244,7 +243,8 @@ public record Rebuild(
                         kept,
                         givenUp,
                         loss,
-                        goesBack,
+                        loss != DataLoss.NONE,
+                        false,
                         salvage().map(Salvage::sentences)));
     }
 }

@@ -39,6 +39,10 @@ public record RestorePoint(
         long before = now.record().of(etcd).revisionBefore().orElse(0L);
         boolean isLower = now.revision(etcd).orElse(before) < before;
         boolean isWorse = isLower && loss.compareTo(DataLoss.POSSIBLE) < 0;
+        // Releases up to 0.7.1 assumed that any survivor was current.
+        boolean mayBeBehind =
+                loss != DataLoss.NONE
+                        && !RecoveryPoint.haveAllWrites(survivors.size(), now.disks(etcd).size());
         return new RecoveryPoint(
                 now.cluster(),
                 etcd,
@@ -48,6 +52,6 @@ public record RestorePoint(
                 survivors,
                 List.of(),
                 isWorse ? DataLoss.POSSIBLE : loss,
-                isLower || revisionGoesBack);
+                isLower || revisionGoesBack || mayBeBehind);
     }
 }
