@@ -61,7 +61,7 @@ class FailedVolumesTest extends ModelFixture {
     }
 
     @Test
-    void a_plain_yes_only_saves_the_volumes() {
+    void a_plain_yes_does_not_remount() {
         fail(TWO, "read_only");
 
         Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);

@@ -368,6 +368,10 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         "62497ed-damaged-member, 3",
         "547283c-stalled, 1",
         "af995b8-stalled, 1",
+        "ce119820-rejoin, 12",
+        "ce119820-rejoin, 15",
+        "ce119820-restore-volumes, 13",
+        "ce119820-restore-volumes, 17",
         "ce119820-s3-backup, 15"
     })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
