@@ -244,9 +244,7 @@ record RecoveryView(Report report, RecoveryPoint point) {
         if (!point.survivors().isEmpty()) {
             return time + ". Newer than the snapshots, but the survivor may be newer still.";
         }
-        return "NEWER than the snapshots: "
-                + time
-                + ". recover without --yes plans the newest copy.";
+        return "NEWER than the snapshots: " + time + ". recover plans the newest copy.";
     }
 
     private String when(Instant at) {
