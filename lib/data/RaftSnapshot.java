@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 
+import etcd.PeerUrls;
+
 import image.Crc32c;
 import image.Member;
 
@@ -53,7 +55,7 @@ public record RaftSnapshot(RaftPosition position, List<Member.Peer> members, Str
         node(root, "/1").putObject("Children");
         for (Member.Peer member : members) {
             ObjectNode raft = JSON.createObjectNode();
-            raft.putArray("peerURLs").add(member.url());
+            raft.putArray("peerURLs").add(PeerUrls.harmless(member.url()));
             String path = "/0/members/" + member.id();
             node(root, path + "/raftAttributes").put("Value", raft.toString());
             node(root, path + "/attributes")

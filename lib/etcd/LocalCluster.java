@@ -111,6 +111,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public void start(Member member) throws IOException {
+        if (member.dropsPeers()) {
+            PeerUrls.makeHarmless(member.folder().resolve("member/snap/db"));
+        }
         int peerPort = ports.get(member.url().getAuthority());
         int port = freePort();
         String clients = "https://127.0.0.1:" + port;

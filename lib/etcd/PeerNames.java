@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 /**
  * A proxy on loopback that leads the names by which members know each other to ports of this
  * machine, and no other name anywhere. So copies of members never reach the cluster that they are
- * copies of.
+ * copies of, provided that their {@link PeerUrls} do not bypass it.
  *
  * <p>It presents the run's certificate for peers without TLS, so it answers only those who know the
  * password in its {@link #environment}.
@@ -62,14 +62,6 @@ public final class PeerNames implements Closeable {
     public Map<String, String> environment() {
         String proxy = "http://" + credentials + "@127.0.0.1:" + socket.getLocalPort();
         return Map.of("HTTPS_PROXY", proxy, "HTTP_PROXY", proxy);
-    }
-
-    /**
-     * Whether an etcd would pass this proxy by. A program in Go asks none for its own machine
-     * (golang.org/x/net/http/httpproxy, useProxy).
-     */
-    public static boolean isPassedBy(String url) {
-        return url.matches("https?://(localhost|127\\.[^/]*|\\[::1])(:.*)?");
     }
 
     private static void begin(Runnable work) {

@@ -3,6 +3,7 @@
 //SOURCES LocalCluster.java
 //SOURCES MemberClient.java
 //SOURCES PeerNames.java
+//SOURCES PeerUrls.java
 //SOURCES PrivateFolder.java
 //SOURCES RunCertificate.java
 //SOURCES RunningEtcd.java

@@ -9,7 +9,7 @@ import data.Workplace;
 
 import etcd.EtcdProgram;
 import etcd.LocalCluster;
-import etcd.PeerNames;
+import etcd.PeerUrls;
 import etcd.PrivateFolder;
 
 import image.Copy;
@@ -109,7 +109,7 @@ public final class RestoreTestRunner {
                                 member.data().peers().stream()
                                         .filter(peer -> !peer.id().equals(member.data().id())))
                 .map(Peer::url)
-                .filter(PeerNames::isPassedBy)
+                .filter(PeerUrls::bypassesProxy)
                 .findFirst();
     }
 
