@@ -4,6 +4,8 @@ import cluster.RaftPosition;
 
 import com.google.protobuf.ByteString;
 
+import etcd.PeerUrls;
+
 import image.DatabaseFile;
 import image.Flaw;
 import image.Image;
@@ -278,7 +280,7 @@ final class CopiedWal {
                             long at = isIntact ? new Message(data).number(3) : 0;
                             try {
                                 if (at > applied && at <= index) {
-                                    wal.append(type, ByteString.copyFrom(data));
+                                    wal.append(type, withHarmlessPeers(data));
                                 }
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
@@ -293,5 +295,11 @@ final class CopiedWal {
                 // The first reading has ended at the same damage.
             }
         }
+    }
+
+    /** Field 1 of an entry is its type, which is 0 unless it changes the members. */
+    private static ByteString withHarmlessPeers(byte[] entry) {
+        boolean changesMembers = new Message(entry).number(1) != 0;
+        return ByteString.copyFrom(changesMembers ? PeerUrls.harmless(entry) : entry);
     }
 }
