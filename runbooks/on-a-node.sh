@@ -911,6 +911,7 @@ describe_volume() ( # mount point
     [ ! -e "etcd-ops/recovery-$volume" ] || echo "$volume.record=$(briefly base64 -w 0 "etcd-ops/recovery-$volume")"
     describe_trashcan "$volume"
     describe_etcd_files "$volume"
+    on_existing 'stat -c %Y' etcd-ops/damaged-*/data/*/member/wal/*.wal | sed "s/^/$volume.wal_set_aside=/"
     describe_certificates "$volume" pki/*/peers/me.crt pki/*/clients/server.crt
 )
 
@@ -928,13 +929,15 @@ describe_trashcan() ( # volume
 )
 
 # Prints the time and path of the newest WALs, databases and archives, because somebody may have moved a member's data to another folder.
-# A database of any name has bbolt's magic number. A damaged folder that etcd never opens must not make the whole volume unknown.
+# e2fsck puts files into lost+found without their names, but a database has bbolt's magic number, and a WAL begins with a checksum record.
+# A damaged folder that etcd never opens must not make the whole volume unknown.
 describe_etcd_files() ( # volume
-    found=$(timeout 10 find . -xdev -ignore_readdir_race '(' -path ./data-trashcan -o -path ./lost+found -o \
+    found=$(timeout 10 find . -xdev -ignore_readdir_race '(' -path ./data-trashcan -o \
         -regex '\./etcd-ops/\(damaged-.*\|trashcan-.*\|staged\|inbox\|trial\)' ')' -prune -o \
         -type f -size +0 '(' -name '*.wal' -o -name '*.wal.*' -o -name db -o -name '*.db' -o -name '*.db.*' -o \
         -name '*.tar' -o -name '*.tgz' -o -name '*.gz' -o -name '*.xz' -o -name '*.bz2' -o -name '*.zst' -o -name '*.zip' -o \
-        -size +15k ! -name '*.snap' ! -name '*.tmp' -exec sh -c '[ "$(od -An -t x1 -j 16 -N 4 "$0")" = " ed da 0c ed" ]' {} ';' ')' \
+        -size +15k ! -name '*.snap' ! -name '*.tmp' -exec sh -c '[ "$(od -An -t x1 -j 16 -N 4 "$0")" = " ed da 0c ed" ] ||
+            case $(od -An -t x1 -N 11 "$0") in " 0"?" 00 00 00 00 00 00 "??" 08 04 10") ;; *) false ;; esac' {} ';' ')' \
         -printf '%Ts %P\n' 2>/dev/null) || echo "$1.search_failed=yes"
     # The newest WAL file stands for its folder.
     printf '%s\n' "$found" | sort -rn | tr -c '[:print:]\n' '?' | awk -v volume="$1" '

@@ -123,6 +123,11 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
         disk.moved
                 .map(files -> files.movedAt().getEpochSecond() + " " + Disk.OTHER_FOLDER)
                 .ifPresent(folder -> out.accept("etcd_file=" + folder + "/wal/0-0.wal"));
+        String wal =
+                disk.current().isPresent()
+                        ? "etcd_file=%d data/" + disk.token() + "/member/wal/0-0.wal"
+                        : "wal_set_aside=%d";
+        disk.walWrittenAt.ifPresent(at -> out.accept(wal.formatted(at.getEpochSecond())));
         for (Disk.Trash trash : disk.trashcan) {
             long seconds = trash.movedAt().getEpochSecond();
             out.accept("trashed." + trash.data().token() + "=" + seconds + " " + seconds);

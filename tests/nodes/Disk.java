@@ -47,6 +47,9 @@ public final class Disk {
     /** Data that somebody has moved to {@link #OTHER_FOLDER}, and its last write. */
     public Optional<Trash> moved = Optional.empty();
 
+    /** The last change of the member's own WAL. Empty if the node does not report it. */
+    public Optional<Instant> walWrittenAt = Optional.empty();
+
     public boolean hasWrongValue;
 
     /** Whether its file system is beyond repair. */

@@ -269,6 +269,30 @@ class CopiesOutOfReachTest extends ModelFixture {
     }
 
     @Test
+    void files_are_obsolete_once_a_damaged_member_and_the_kept_data_have_outlived_them() {
+        begin("DAMAGED CURRENT DAMAGED", "MISSING");
+        Instant old = LOST_AT.minus(Duration.ofDays(3));
+        moveAside(old);
+        assertEquals(List.of(moved()), strays(), "a member without a WAL may have had only these");
+        writeOwnWal(old.plusSeconds(60));
+        assertEquals(List.of(moved()), strays(), "its WAL was created after the move");
+        writeOwnWal(LOST_AT.plusSeconds(3600));
+        moveAside(LOST_AT);
+        assertEquals(List.of(moved()), strays(), "they are newer than the backup");
+        moveAside(old);
+        assertEquals(List.of(), strays());
+        assertRecovers(Combination.ALL);
+    }
+
+    private List<String> strays() {
+        return named().stream().filter(name -> name.contains(":/")).toList();
+    }
+
+    private void writeOwnWal(Instant at) {
+        disk("a").walWrittenAt = Optional.of(at);
+    }
+
+    @Test
     void a_cluster_that_serves_is_not_asked_about_either() {
         begin("CURRENT CURRENT CURRENT", "NEWER");
         moveAside(LOST_AT);

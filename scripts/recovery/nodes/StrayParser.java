@@ -10,8 +10,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,17 +40,25 @@ record StrayParser(
     /** Newest first. */
     List<StrayCopy> parse(Fields volume) {
         Map<String, Instant> written = new TreeMap<>();
+        NavigableSet<Instant> ownWal = new TreeSet<>(Set.of(Instant.EPOCH));
+        volume.all("wal_set_aside").stream()
+                .filter(seconds -> seconds.matches("\\d{1,12}"))
+                .forEach(seconds -> ownWal.add(Instant.ofEpochSecond(Long.parseLong(seconds))));
         for (String line : volume.all("etcd_file")) {
             Matcher file = LINE.matcher(line);
-            if (file.matches() && !isOwn(file.group(2))) {
-                written.merge(
-                        copyOf(file.group(2)),
-                        Instant.ofEpochSecond(Long.parseLong(file.group(1))),
-                        BinaryOperator.maxBy(Comparator.naturalOrder()));
+            if (!file.matches()) {
+                continue;
+            }
+            Instant at = Instant.ofEpochSecond(Long.parseLong(file.group(1)));
+            String path = file.group(2);
+            if (!isOwn(path)) {
+                written.merge(copyOf(path), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
+            } else if (path.endsWith(".wal") && isCurrent(path.split("/")[1])) {
+                ownWal.add(at);
             }
         }
         List<StrayCopy> copies = new ArrayList<>();
-        written.forEach((path, time) -> copies.add(new StrayCopy(path, time)));
+        written.forEach((path, time) -> copies.add(new StrayCopy(path, time, ownWal.last())));
         copies.sort(Comparator.comparing(StrayCopy::writtenAt).reversed());
         volume.optional("search_failed").ifPresent(any -> copies.add(StrayCopy.UNSEARCHED));
         return copies;

@@ -72,8 +72,7 @@ record CopiesOutOfReach(Observation now, Choice choice) {
                         .orElse(Instant.EPOCH);
         List<ListedCopy> list = new ArrayList<>();
         for (MemberDisk disk : now.disks(etcd())) {
-            Instant limit = keptUntil.minus(longestLag(disk));
-            strays(disk, copy -> copy.writtenAt().isAfter(limit)).ifPresent(list::add);
+            strays(disk, copy -> mayBeLater(copy, disk, keptUntil)).ifPresent(list::add);
         }
         return list;
     }
@@ -83,9 +82,16 @@ record CopiesOutOfReach(Observation now, Choice choice) {
                 || now.commits(etcd()).canElect(Survivors.voters(etcd(), now));
     }
 
-    /** If a member's own data was moved, one that lags may have gone on taking backups. */
-    private static Duration longestLag(MemberDisk disk) {
-        return disk.is(MemberDisk.Kind.MEMBER) ? Signs.BACKUP_INTERVAL : ClusterIdentity.KEPT_AFTER;
+    /**
+     * If a member's own data was moved, one that lags may have gone on taking backups. That is not
+     * so if the member has gone on too, even if it is damaged now.
+     */
+    private static boolean mayBeLater(StrayCopy copy, MemberDisk disk, Instant keptUntil) {
+        boolean hasGoneOn =
+                disk.is(MemberDisk.Kind.MEMBER)
+                        || copy.ownWalAt().minus(Signs.BACKUP_INTERVAL).isAfter(copy.writtenAt());
+        Duration longestLag = hasGoneOn ? Signs.BACKUP_INTERVAL : ClusterIdentity.KEPT_AFTER;
+        return copy.writtenAt().isAfter(keptUntil.minus(longestLag));
     }
 
     /** When the serving Kubernetes cluster was created, unless it is old or was accepted. */
