@@ -275,6 +275,7 @@ record ControlLoop(
     private void end() throws Halt {
         boolean isAbort = seen.plan().isAbort();
         Observation now = seen.now();
+        actions.warnOfFailedSnapshots();
         if (!isAbort && !now.acceptsWrites()) {
             journal.save();
             throw new Halt(

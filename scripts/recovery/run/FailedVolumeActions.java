@@ -31,13 +31,12 @@ record FailedVolumeActions(
     /** A snapshot that fails does not stop the recovery, because the volume itself is kept. */
     void save(PlannedStep step) throws Halt {
         RecoveryPlan plan = seen.plan();
-        Optional<String> set = startSet();
+        Optional<String> set = snapshot(targets(step));
 
         for (FailedVolume failed : targets(step)) {
             if (failed.commits()) {
                 copyDatabase(failed);
             }
-            record(failed, failed.repair().savedIn(set.orElse(VolumeRepair.NO_SET)));
         }
         if (set.isPresent() && !plan.copies().isAnyBackupUncompared()) {
             Stream.concat(Stream.of(plan), plan.fallback().stream())
@@ -45,6 +44,14 @@ record FailedVolumeActions(
                     .forEach(rebuild -> seen.record().copied(rebuild.key()));
         }
         journal.save();
+    }
+
+    /** Returns the name of the snapshot set, if it has started. */
+    Optional<String> snapshot(List<FailedVolume> targets) throws Halt {
+        Optional<String> set = startSet();
+        String name = set.orElse(VolumeRepair.NO_SET);
+        targets.forEach(failed -> record(failed, failed.repair().savedIn(name)));
+        return set;
     }
 
     /** The copy is in addition to the snapshot, so it may fail. */

@@ -39,6 +39,7 @@ final class StepActions {
     private final Switches switches;
     private final MemberWaits waits;
     private final Closing closing;
+    private final SafetySnapshots safetySnapshots;
     private final Databases databases;
     private final Journal journal;
 
@@ -59,6 +60,11 @@ final class StepActions {
         this.switches = new Switches(seen, nodes, programs, volumes, journal);
         this.waits = programs.waits();
         this.closing = new Closing(seen, nodes, volumes, waits, progress);
+        this.safetySnapshots = new SafetySnapshots(switches, failedVolumes());
+    }
+
+    void warnOfFailedSnapshots() {
+        safetySnapshots.warnOfFailed();
     }
 
     Optional<String> newSet() {
@@ -80,6 +86,7 @@ final class StepActions {
             if (step.action().has(Action.Effect.MAY_ADD_MEMBERS)) {
                 compareUnlessKnown();
             }
+            safetySnapshots.retakeBefore(step);
             work(step).run();
         };
     }

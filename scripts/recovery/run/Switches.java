@@ -41,7 +41,7 @@ record Switches(
         for (String etcd : etcds) {
             List<MemberDisk> intact = seen.now().disks(etcd, disk -> disk.is(Kind.MEMBER));
             for (MemberDisk disk : intact) {
-                if (report.sets().all().stream().noneMatch(set -> hasSnapshot(set, disk))) {
+                if (report.sets().all().stream().noneMatch(set -> isSaved(disk, etcd, set))) {
                     throw new Halt(
                             ProblemCode.STEP_FAILED,
                             "%s (%s/%s) was not snapshotted."
@@ -60,8 +60,12 @@ record Switches(
         }
     }
 
-    private static boolean hasSnapshot(SnapshotSet set, MemberDisk disk) {
-        return set.partOf(disk.volumeId()).filter(part -> !part.snapshot().isFailed()).isPresent();
+    /** A volume's snapshots may always fail. Only a go-back is worth giving up for that. */
+    private boolean isSaved(MemberDisk disk, String etcd, SnapshotSet set) {
+        boolean isGoBack = seen.plan().strategy().plans(etcd, Rebuild::isGoBack);
+        return set.partOf(disk.volumeId())
+                .filter(part -> !isGoBack || !part.snapshot().isFailed())
+                .isPresent();
     }
 
     void switchMembers(Rebuild rebuild) throws Halt {

@@ -139,6 +139,7 @@ public final class VolumeActions {
         etcds.forEach(etcd -> options.add("--etcd=" + etcd));
         Report report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
         haltOn(report, FAILURES);
+        seen.record().startedSet(report.runId());
         for (SnapshotSet set : report.sets().all()) {
             if (set.etcd().equals("main") && !set.snapshots().isEmpty()) {
                 seen.record().savedMain(set.set());

@@ -20,6 +20,7 @@
 //SOURCES RecoveryRun.java
 //SOURCES Rejoin.java
 //SOURCES Replacement.java
+//SOURCES SafetySnapshots.java
 //SOURCES SnapshotWaits.java
 //SOURCES Staging.java
 //SOURCES StepActions.java

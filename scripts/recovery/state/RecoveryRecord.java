@@ -60,6 +60,7 @@ public final class RecoveryRecord {
     private final List<Problem> followUps = new ArrayList<>();
     private final List<FailedLaunch> failedLaunches = new ArrayList<>();
     private final Map<String, Integer> stalledSnapshots = new TreeMap<>();
+    private final List<String> startedSets = new ArrayList<>();
     private String safetySet = "";
     private Downtime downtime;
     private boolean hasStoppedApi;
@@ -293,6 +294,15 @@ public final class RecoveryRecord {
     /** etcd-manager was started or stopped on these nodes, so it will use the current tags. */
     public void forgetRetags(List<String> nodes, List<String> names) {
         retags.removeIf(retag -> nodes.contains(retag.node()) && names.contains(retag.etcd()));
+    }
+
+    /** The snapshot sets from before its changes, oldest first. */
+    public List<String> startedSets() {
+        return List.copyOf(startedSets);
+    }
+
+    public void startedSet(String set) {
+        startedSets.add(set);
     }
 
     /** The last snapshot set of main from before its restore. */

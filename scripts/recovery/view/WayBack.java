@@ -1,9 +1,12 @@
 package scripts.recovery.view;
 
+import cluster.Snapshot;
+
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Switchover;
 
+import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import java.util.Comparator;
@@ -12,7 +15,7 @@ import java.util.Optional;
 
 /** The snapshot sets that lead back to the data which a recovery has replaced. */
 record WayBack(Observation now) {
-    /** Empty unless members were switched, and the set still has an intact snapshot. */
+    /** Empty unless members were switched, and no snapshot of the set has failed. */
     Optional<String> of(String etcd) {
         EtcdRecord record = now.record().of(etcd);
         boolean isSwitching = Switchover.of(etcd, now).filter(Switchover::isUnderWay).isPresent();
@@ -23,8 +26,8 @@ record WayBack(Observation now) {
     private boolean isUsable(String name, String etcd) {
         return SnapshotSets.withOtherTools(now.cluster(), now.facts(), Optional.of(name)).stream()
                 .filter(set -> set.set().equals(name) && set.etcd().equals(etcd) && !set.isMarked())
-                .flatMap(set -> set.snapshots().stream())
-                .anyMatch(snapshot -> !snapshot.isFailed());
+                .map(SnapshotSet::snapshots)
+                .anyMatch(all -> !all.isEmpty() && all.stream().noneMatch(Snapshot::isFailed));
     }
 
     /** Oldest first, because a later set replaces a part of an earlier one. */
