@@ -74,7 +74,7 @@ class DisagreementTest extends ModelFixture {
     }
 
     @Test
-    void a_member_that_joined_more_than_a_week_ago_is_a_second_vote() {
+    void a_member_that_joined_long_ago_or_at_an_unknown_time_is_no_second_vote() {
         startWithWrongLeader("CURRENT");
         disk("b").hasWrongValue = false;
         disk("a").hasWrongValue = true;
@@ -83,8 +83,10 @@ class DisagreementTest extends ModelFixture {
 
         String eightDaysLater = "time=" + Duration.ofDays(8).toSeconds();
         outage.nodes.hosts().forEach(host -> host.reported.add(eightDaysLater));
+        assertAsks(outage.recover());
 
-        assertEquals(List.of("MEMBER_DIFFERS"), outage.recover().texts("causes", "code"));
+        outage.nodes.hosts().forEach(host -> host.reported.add("main.created=0"));
+        assertAsks(outage.recover());
     }
 
     @Test

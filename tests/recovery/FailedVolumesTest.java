@@ -118,6 +118,15 @@ class FailedVolumesTest extends ModelFixture {
     }
 
     @Test
+    void the_plan_says_if_it_is_unknown_whether_a_serving_member_was_wiped() {
+        fail("FAILED CURRENT CURRENT", "read_only");
+        assertFalse(screen().contains("may have later writes"));
+        outage.nodes.hosts().forEach(host -> host.reported.add("main.created=0"));
+        assertTrue(screen().contains("this volume may have later writes"));
+        assertRecovers(Combination.ALL);
+    }
+
+    @Test
     void a_quorum_of_events_is_rebuilt() {
         start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
         outage.mayStopApi = true;
@@ -177,6 +186,21 @@ class FailedVolumesTest extends ModelFixture {
         assertEquals(0, new Session(outage::recover).follow().code());
 
         assertAllKeys();
+    }
+
+    @Test
+    void a_rerun_says_how_to_keep_the_writes_of_a_member_that_was_started_by_hand()
+            throws Exception {
+        fail("FAILED", "io_errors,permanent");
+        killRepairAfter("release_failed");
+        change("a", data -> data.with(Combination.keys(Combination.ALL + 1)));
+        outage.account.cloud().clock().advance(Duration.ofMinutes(15));
+        assertTrue(screen().contains("run snapshot-all first"), screen());
+
+        outage.account.snapshotAll("by-hand");
+        new Session(outage::recover).follow().mustEnd("done", 0);
+
+        assertEquals(Combination.keys(Combination.ALL + 1), outage.keys());
     }
 
     private void killRepairAfter(String function) {

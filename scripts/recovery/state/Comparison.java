@@ -1,10 +1,9 @@
 package scripts.recovery.state;
 
-import image.ClusterIdentity;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,29 +100,32 @@ public record Comparison(
         return Optional.empty();
     }
 
-    /**
-     * A member that joins gets the leader's database, including any wrong value in it. A value that
-     * a majority has served for long is the cluster's own.
-     */
+    /** A member that joins gets the leader's database, including any wrong value in it. */
     private boolean mayBeCopy(Node node, List<Node> dissenters) {
         boolean hasAppliedAll =
                 node.member(etcd)
                         .process()
                         .filter(each -> each.hasRaftSnapshot().shows(Boolean.FALSE::equals))
                         .isPresent();
-        return !hasAppliedAll && hasJoinedLately(etcd, node, dissenters);
+        List<Node> all = new ArrayList<>(dissenters);
+        all.add(node);
+        return !hasAppliedAll
+                && !dissenters.isEmpty()
+                && (lacksJoinTime(etcd, all) || lateJoin(etcd, node, dissenters).isPresent());
     }
 
-    /** Whether it has got its data directory in the last days, and after one of the others. */
-    static boolean hasJoinedLately(String etcd, Node holder, List<Node> others) {
-        Instant joined = holder.member(etcd).joinedAt().orElse(Instant.MIN);
-        return holder.machine()
-                        .shows(
-                                machine ->
-                                        joined.isAfter(
-                                                machine.time().minus(ClusterIdentity.KEPT_AFTER)))
-                && others.stream()
+    static boolean lacksJoinTime(String etcd, List<Node> nodes) {
+        return nodes.stream().anyMatch(node -> node.member(etcd).joinedAt().isEmpty());
+    }
+
+    /** When it got its data directory, if that was after one of the others. */
+    static Optional<Instant> lateJoin(String etcd, Node holder, List<Node> others) {
+        Optional<Instant> first =
+                others.stream()
                         .flatMap(node -> node.member(etcd).joinedAt().stream())
-                        .anyMatch(at -> at.plus(TOGETHER).isBefore(joined));
+                        .min(Comparator.naturalOrder());
+        return holder.member(etcd)
+                .joinedAt()
+                .filter(joined -> first.filter(joined.minus(TOGETHER)::isAfter).isPresent());
     }
 }

@@ -7,6 +7,8 @@ import cluster.Snapshot;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
+import image.ClusterIdentity;
+
 import restore.Proposal;
 import restore.Proposals;
 
@@ -126,13 +128,22 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** A member that was wiped can have given a stale one the quorum. */
     public boolean mayBeAheadOfQuorum() {
-        List<Node> serving =
-                now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
-        boolean hasNewMember =
-                serving.stream().anyMatch(node -> Comparison.hasJoinedLately(etcd, node, serving));
+        boolean hasNewMember = serving().stream().anyMatch(this::hasJoinedLately);
         return !Observation.isExpendable(etcd)
                 && !commits()
                 && (hasNewMember || isLeftBehindByRemount() || isDisplacedBySpare());
+    }
+
+    private List<Node> serving() {
+        return now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
+    }
+
+    /** Otherwise every cluster that has ever replaced a member would wait for a snapshot. */
+    private boolean hasJoinedLately(Node node) {
+        return Comparison.lateJoin(etcd, node, serving())
+                .map(joined -> joined.plus(ClusterIdentity.KEPT_AFTER))
+                .filter(end -> node.machine().shows(machine -> end.isAfter(machine.time())))
+                .isPresent();
     }
 
     /** A node takes any free volume with the right tags, however old its data is. */
@@ -229,7 +240,22 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
                 etcd,
                 member,
                 volume.attachedTo().orElse(""),
-                id() + ": " + now.facts().health(volume).sentence() + "." + error);
+                id() + ": " + now.facts().health(volume).sentence() + "." + error + doubt());
+    }
+
+    /** What no node can show about its writes. */
+    private String doubt() {
+        if (!volume.isInError() && lead().isEmpty() && isUnchangedSinceSnapshot()) {
+            return " If you have started its member by hand since %s, run snapshot-all first, or its later writes are lost."
+                    .formatted(snapshot().orElseThrow().id());
+        }
+        boolean isUnknown =
+                !Observation.isExpendable(etcd)
+                        && !commits()
+                        && Comparison.lacksJoinTime(etcd, serving());
+        return isUnknown
+                ? " The nodes do not show when the serving members joined. If one has lost its data lately, this volume may have later writes."
+                : "";
     }
 
     /** Whether its stop could destroy the only copy. Events count only while the API uses them. */
