@@ -52,6 +52,7 @@ class ExportChoiceTest {
     private static Path earlyBackup; // 20
     private static Volume stale; // 40
     private static Path middleBackup; // 40
+    private static Volume undated; // 70, and no Lease
     private static Volume whole; // 70
     private static Volume lagging; // 70, of which the database has 20
     private static Volume flipped; // 70, of which the WAL has 20
@@ -70,6 +71,8 @@ class ExportChoiceTest {
         stale = cluster.copy("b");
         middleBackup = cluster.backup();
         cluster.write(30);
+        undated = cluster.copy("a");
+        cluster.renewLease(Instant.now().minusSeconds(600));
         whole = cluster.copy("a");
         lagging = cluster.copy(whole);
         Files.copy(old.database(), lagging.database(), StandardCopyOption.REPLACE_EXISTING);
@@ -79,9 +82,8 @@ class ExportChoiceTest {
         lateBackup = cluster.backup();
         cluster.restore(earlyBackup);
         cluster.write(5);
+        cluster.renewLease(Instant.now());
         restored = cluster.copy("c");
-        // The times of an image's files are whole seconds.
-        Files.setLastModifiedTime(restored.wal(), FileTime.from(Instant.now().plusSeconds(60)));
         cluster.write(5);
         restoredAndAhead = cluster.copy("a");
     }
@@ -152,7 +154,7 @@ class ExportChoiceTest {
         Harness.Ran ran = toFolder(stale, flipped).mustEnd("partial", 21);
 
         assertEquals(70, keysOf(ran).size());
-        assertEquals(List.of("0", "30"), ran.texts("copies", "entries_behind"));
+        assertEquals(List.of("0", "31"), ran.texts("copies", "entries_behind"));
     }
 
     @Test
@@ -167,15 +169,21 @@ class ExportChoiceTest {
         assertEquals(cluster.keysOf(restored), keysOf(ran));
         assertTrue(ran.json().at("/exports/0/entries_missing").isNull(), ran.shown());
         assertTrue(ran.json().at("/copies/1/entries_behind").isNull(), ran.shown());
-        String named = whole.image() + " data/token-1 (revision 71, ";
+        String named = whole.image() + " data/token-1 (revision 72, ";
         assertTrue(ran.json().get("problems").toString().contains(named), ran.shown());
     }
 
     @Test
-    void a_restored_member_that_restarted_last_does_not_hide_one_with_more_writes()
-            throws Exception {
+    void without_a_time_in_the_data_no_history_is_chosen() throws Exception {
+        Harness.Ran ran = toFolder(undated, restored).mustEnd("refused", 20);
+
+        assertEquals(List.of("COPY_UNCLEAR", "COPY_UNCLEAR"), ran.errors());
+    }
+
+    @Test
+    void the_times_of_the_files_do_not_choose_the_copy() throws Exception {
         Volume stoppedLate = cluster.copy(whole);
-        Files.setLastModifiedTime(stoppedLate.wal(), FileTime.from(Instant.now().plusSeconds(30)));
+        Files.setLastModifiedTime(stoppedLate.wal(), FileTime.from(Instant.now().plusSeconds(90)));
         Volume restarted = cluster.copy(restored);
         Files.setLastModifiedTime(restarted.wal(), FileTime.from(Instant.now().plusSeconds(60)));
         Harness.Ran ran = toFolder(stoppedLate, restoredAndAhead, restarted).mustEnd("partial", 21);

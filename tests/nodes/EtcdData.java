@@ -49,7 +49,6 @@ import java.util.zip.GZIPOutputStream;
  * A member's data, and its files in the formats of etcd 3.5, so that recover reads them as it reads
  * real ones. Each key is one Raft entry.
  *
- * @param bump what a restore has added to the revision
  * @param damaged the files that hold only noise
  */
 public record EtcdData(
@@ -58,8 +57,14 @@ public record EtcdData(
         String member,
         List<String> members,
         List<String> keys,
-        long bump,
+        Bump bump,
         Set<Part> damaged) {
+    /**
+     * @param added what a restore has added to the revision
+     * @param keys how many there were then
+     */
+    public record Bump(long added, int keys) {}
+
     public enum Part {
         DATABASE,
         WAL
@@ -73,7 +78,7 @@ public record EtcdData(
 
     public EtcdData(
             String etcd, String token, String member, List<String> members, List<String> keys) {
-        this(etcd, token, member, members, List.copyOf(keys), 0, Set.of());
+        this(etcd, token, member, members, List.copyOf(keys), new Bump(0, 0), Set.of());
     }
 
     /** The key that stands for the namespace kube-system. */
@@ -166,8 +171,8 @@ public record EtcdData(
     }
 
     public EtcdData bumpedTo(long revision) {
-        return new EtcdData(
-                etcd, token, member, members, keys, revision - keys.size() - 1, damaged);
+        Bump latest = new Bump(revision - keys.size() - 1, keys.size());
+        return new EtcdData(etcd, token, member, members, keys, latest, damaged);
     }
 
     EtcdData of(String other) {
@@ -175,7 +180,7 @@ public record EtcdData(
     }
 
     public long revision() {
-        return bump + keys.size() + 1;
+        return bump.added + keys.size() + 1;
     }
 
     long id() {
@@ -301,22 +306,30 @@ public record EtcdData(
         return packed.toByteArray();
     }
 
-    /** With the record that {@code etcdutl snapshot restore --bump-revision} adds (etcd 3.5.35). */
-    public byte[] database() {
-        ByteString record = number(revision()).concat(text("_")).concat(number(0));
-        return database(bump == 0 ? Map.of() : Map.of(record, ByteString.EMPTY));
+    /** The records of the key-value store, with that of a bump (etcdutl 3.5.35). */
+    private Map<ByteString, ByteString> records() {
+        Map<ByteString, ByteString> records = new LinkedHashMap<>();
+        for (int n = 0; n <= keys.size(); n++) {
+            if (bump.added > 0 && n == Math.min(bump.keys, keys.size())) {
+                records.put(recordName(bump.added + n + 1), ByteString.EMPTY);
+            }
+            if (n < keys.size()) {
+                long revision = n + 2 + (n >= bump.keys ? bump.added : 0);
+                String key = keys.get(n);
+                records.put(
+                        recordName(revision),
+                        message(text(nameOf(key)), revision, revision, 1, valueOf(key)));
+            }
+        }
+        return records;
+    }
+
+    private static ByteString recordName(long revision) {
+        return number(revision).concat(text("_")).concat(number(0));
     }
 
     /** Two meta pages, and a root page with inline buckets. */
-    private byte[] database(Map<ByteString, ByteString> laterRecords) {
-        Map<ByteString, ByteString> revisions = new LinkedHashMap<>();
-        for (String key : keys) {
-            long revision = revisions.size() + 2;
-            revisions.put(
-                    number(revision).concat(text("_")).concat(number(0)),
-                    message(text(nameOf(key)), revision, revision, 1, valueOf(key)));
-        }
-        revisions.putAll(laterRecords);
+    public byte[] database() {
         Map<ByteString, ByteString> peers = new LinkedHashMap<>();
         String prefix = etcd.equals("events") ? "etcd-events-" : "etcd-";
         String member = "{\"name\":\"%1$s\",\"peerURLs\":[\"https://%1$s.invalid:2380\"]}";
@@ -338,7 +351,7 @@ public record EtcdData(
                                                 text("clusterVersion"),
                                                 text(StateStore.ETCD_VERSION)))),
                         text("key"),
-                        inline.concat(leaf(0, revisions)),
+                        inline.concat(leaf(0, records())),
                         text("members"),
                         inline.concat(leaf(0, peers)),
                         text("meta"),

@@ -87,6 +87,11 @@ public final class Quorum {
         serving.forEach(member -> member.disk().change(data -> data.with(keys)));
     }
 
+    public void bump(long revision) {
+        leader = leader.map(data -> data.bumpedTo(revision));
+        serving.forEach(member -> member.disk().change(data -> data.bumpedTo(revision)));
+    }
+
     /** A client's write, which the quorum acknowledges. */
     public void put(String key) {
         List<String> keys = new ArrayList<>(keys());

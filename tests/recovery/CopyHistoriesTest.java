@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
+import practice.World;
 import practice.Worlds;
 
 import support.Harness;
@@ -25,18 +26,37 @@ import java.util.stream.Stream;
 @Tag("ci")
 class CopyHistoriesTest extends ModelFixture {
     private static final String ONLY_A = "CURRENT NO_VOLUME NO_VOLUME";
-    private static final List<String> LATE_KEYS = List.of("/k/1", "/k/late");
+    private static final String NONE = "NO_VOLUME NO_VOLUME NO_VOLUME";
+    private static final List<String> LATE_KEYS =
+            List.of("/k/1", "/k/late", EtcdData.lease(ModelOutage.timeOf(8)));
+
+    /** The history that the restore has discarded. It is ahead in every number. */
+    private static final List<String> OLD_KEYS =
+            List.of("/k/1", "/k/2", "/k/3", "/k/4", EtcdData.lease(ModelOutage.timeOf(2)));
 
     /** etcdctl snapshot restore keeps the ids and the revision, and restarts the Raft index. */
     private EtcdData restoredByHand(String member, long revision) {
         return outage.data("main", member, 0).with(LATE_KEYS).bumpedTo(revision);
     }
 
+    private void startWithOldSet(String members) {
+        start(members, "NEWER", "MISSING");
+        for (World.Snapshot snapshot : outage.account.cloud().snapshots()) {
+            if (snapshot.tags().get("etcd-ops/etcd").equals("main")) {
+                outage.volumes.disk(snapshot.id()).change(data -> data.with(OLD_KEYS));
+            }
+        }
+    }
+
     private void assertKeepsLateKeysAndNames(String copy) {
         Harness.Ran plan = outage.recover();
         assertTrue(plan.texts("excluded_copies", "name").contains(copy), plan.shown());
         outage.recover("--yes", "--plan", plan.planId()).mustEnd("done", 0);
-        assertEquals(LATE_KEYS, outage.keys());
+        assertEquals(List.of("/k/1", "/k/late"), keysOfClients());
+    }
+
+    private List<String> keysOfClients() {
+        return outage.main().keys().stream().filter(key -> key.startsWith("/k/")).toList();
     }
 
     private String snapshotOfB() {
@@ -47,12 +67,12 @@ class CopyHistoriesTest extends ModelFixture {
                 .id();
     }
 
-    /** At revision 4, older data was restored, so the snapshots are ahead in every number. */
+    /** At revision 5, older data was restored, so the snapshots are ahead in every number. */
     @ParameterizedTest
-    @CsvSource({"20,true,true", "20,false,false", "4,false,true", "4,true,false"})
+    @CsvSource({"20,true,true", "20,false,false", "5,false,true", "5,true,false"})
     void a_survivor_of_a_restore_by_hand_is_kept_and_the_snapshots_from_before_are_named(
             long revision, boolean hasBackup, boolean answers) {
-        start(ONLY_A, "NEWER", "MISSING");
+        startWithOldSet(ONLY_A);
         change("a", data -> restoredByHand("a", revision));
         outage.nodes.member("main", "a").pod().hasServed = answers;
         if (hasBackup) {
@@ -62,9 +82,9 @@ class CopyHistoriesTest extends ModelFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {20, 4})
+    @ValueSource(longs = {20, 5})
     void a_backup_from_after_a_restore_by_hand_outranks_the_snapshots_from_before(long revision) {
-        start("NO_VOLUME NO_VOLUME NO_VOLUME", "NEWER", "MISSING");
+        startWithOldSet(NONE);
         backUp(restoredByHand("", revision), ModelOutage.timeOf(9));
         assertKeepsLateKeysAndNames(snapshotOfB());
     }
@@ -73,24 +93,61 @@ class CopyHistoriesTest extends ModelFixture {
     @ValueSource(booleans = {true, false})
     void a_survivor_that_missed_a_restore_by_hand_does_not_outrank_the_backup(boolean answers) {
         start(ONLY_A, "MISSING", "MISSING");
+        change("a", data -> data.with(OLD_KEYS));
         outage.nodes.member("main", "a").pod().hasServed = answers;
         backUp(restoredByHand("", 20), ModelOutage.timeOf(9));
         assertKeepsLateKeysAndNames(RecoverFixture.main("a"));
     }
 
     @Test
-    void a_backup_from_before_a_restore_by_hand_is_named_and_not_offered() {
-        start(ONLY_A, "MISSING", "NEWER");
+    void a_backup_from_before_a_restore_by_hand_is_named_with_its_option() {
+        start(ONLY_A, "MISSING", "MISSING");
+        backUp(outage.data("main", "", 0).with(OLD_KEYS), ModelOutage.timeOf(5));
         change("a", data -> restoredByHand("a", 20));
+        String backup = ModelOutage.timeOf(5) + "-000001";
+
         Harness.Ran plan = outage.recover();
-        assertTrue(plan.warnings().contains("HISTORIES_DIFFER"), plan.shown());
-        assertFalse(plan.shown().contains("--to "), plan.shown());
-        assertKeepsLateKeysAndNames(ModelOutage.timeOf(5) + "-000001");
+
+        assertEquals(List.of("HISTORIES_DIFFER"), plan.warnings(), plan.shown());
+        assertTrue(plan.shown().contains("--to " + backup), plan.shown());
+        assertKeepsLateKeysAndNames(backup);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_later_snapshot_of_the_discarded_history_does_not_outrank_the_backup(
+            boolean hasOtherIds) {
+        startWithOldSet(NONE);
+        Instant beforeSet = ModelOutage.timeOf(3);
+        List<String> keys = List.of("/k/1", "/k/late", EtcdData.lease(beforeSet));
+        backUp(outage.data(hasOtherIds ? "restored" : "main", "", 0).with(keys), beforeSet);
+
+        assertKeepsLateKeysAndNames(snapshotOfB());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void without_clearly_different_times_the_operator_chooses_the_history(int secondsApart) {
+        start(ONLY_A, "MISSING", "MISSING");
+        Instant at = ModelOutage.timeOf(8).minusSeconds(secondsApart);
+        String last = secondsApart == 0 ? "/k/undated" : EtcdData.lease(at);
+        List<String> other = List.of("/k/1", "/k/2", last);
+        backUp(outage.data("main", "", 0).with(other), ModelOutage.timeOf(9));
+        change("a", data -> restoredByHand("a", 20));
+
+        Harness.Ran plan = outage.recover().mustEnd("refused", 20);
+
+        assertEquals(List.of("HISTORIES_DIFFER"), plan.errors(), plan.shown());
+        String next = plan.next().toString();
+        assertTrue(next.contains("--to " + ModelOutage.timeOf(9) + "-000001"), plan.shown());
+        assertTrue(next.contains("--to " + RecoverFixture.main("a")), plan.shown());
+        confirm("--to", RecoverFixture.main("a")).mustEnd("done", 0);
+        assertEquals(List.of("/k/1", "/k/late"), keysOfClients());
     }
 
     @Test
     void restore_volume_does_not_start_a_survivor_with_snapshots_from_before_a_restore_by_hand() {
-        start(ONLY_A, "NEWER", "MISSING");
+        startWithOldSet(ONLY_A);
         change("a", data -> restoredByHand("a", 20));
         Instant now = outage.account.cloud().clock().now();
         Stream.of(Worlds.set("saved", outage.account.now(), now))
@@ -119,7 +176,7 @@ class CopyHistoriesTest extends ModelFixture {
 
     @Test
     void a_survivor_whose_files_cannot_be_tried_is_read_before_it_is_discarded() {
-        start(ONLY_A, "NEWER", "MISSING");
+        startWithOldSet(ONLY_A);
         change("a", data -> restoredByHand("a", 20));
         outage.nodes.member("main", "a").pod().hasServed = false;
         outage.nodes.on("check_files").answer();
@@ -129,12 +186,12 @@ class CopyHistoriesTest extends ModelFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_table_shows_the_revision_of_each_copy(boolean answers) {
-        start(ONLY_A, "NEWER", "MISSING");
+        startWithOldSet(ONLY_A);
         change("a", data -> restoredByHand("a", 20));
         outage.nodes.member("main", "a").pod().hasServed = answers;
         String screen = screen();
-        assertTrue(screen.contains("used member a revision 20 index 2"), screen);
-        assertTrue(screen.contains("in night-1 revision 4+ index 4"), screen);
+        assertTrue(screen.contains("used member a revision 20 index 3"), screen);
+        assertTrue(screen.contains("in night-1 revision 5+ index 5"), screen);
         assertFalse(screen.contains("that the surviving data lacks"), screen);
     }
 

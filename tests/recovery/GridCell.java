@@ -26,6 +26,8 @@ record GridCell(
         NONE,
         RESTORE_BACKUP,
         GO_BACK,
+        /** With etcdutl, the old token and a bump. */
+        RESTORED_BY_HAND,
         UPGRADE,
         REPLACED_MEMBER,
         RECREATED
@@ -187,14 +189,12 @@ record GridCell(
     /** Whether such a copy contradicts none of the proofs in CONTRIBUTING.md, and can be found. */
     boolean canHave(LaterCopy copy) {
         boolean servesOwnData = isDataDeleted() ? members > 1 : fault == Fault.NONE && !isWiped();
-        // The model's backups lack the bump, so a member that answers seems to be ahead of them.
-        boolean hasBumpedMember = past == Past.GO_BACK && members > 1;
         boolean hasLaterIntactSnapshot =
                 isSavedByOperator()
                         && Set.of(Fault.NONE, Fault.READ_ONLY, Fault.HANGING).contains(fault);
         boolean isVolumeUnknown = fault == Fault.LOST && earlier == Earlier.NONE;
         return switch (copy) {
-            case BACKUP -> !servesOwnData && !hasBumpedMember;
+            case BACKUP -> !servesOwnData;
             case UNTAGGED_SNAPSHOT -> canHave(LaterCopy.OUR_SET) && !isVolumeUnknown;
             default -> !servesOwnData && !hasLaterIntactSnapshot;
         };
@@ -224,6 +224,10 @@ record GridCell(
                     .forEach(other -> pairs.add(List.of(other, value)));
         }
         return pairs;
+    }
+
+    GridCell after(Past other) {
+        return new GridCell(members, other, fault, events, operator, snapshots, earlier);
     }
 
     /** The reverse of {@link #toString}. The labels are optional. */

@@ -165,6 +165,7 @@ final class GridOutage implements AutoCloseable {
                 List.of(
                                 GridCell.Past.RESTORE_BACKUP,
                                 GridCell.Past.GO_BACK,
+                                GridCell.Past.RESTORED_BY_HAND,
                                 GridCell.Past.RECREATED)
                         .contains(cell.past());
         model.main().put(isUndone ? MISTAKE : "/k/3");
@@ -176,6 +177,7 @@ final class GridOutage implements AutoCloseable {
             // etcd-manager restores its own backup if it cannot upgrade in place.
             case UPGRADE -> restore("upgraded", model.main().keys());
             case GO_BACK -> goBack(backup);
+            case RESTORED_BY_HAND -> restoreByHand();
             case REPLACED_MEMBER -> replaceVolume(model.nodes.member("main", hit.get(0)));
             case RECREATED -> {
                 model.nodes.members("main").forEach(this::replaceVolume);
@@ -193,6 +195,12 @@ final class GridOutage implements AutoCloseable {
         List<String> discarded = new ArrayList<>(model.main().writes());
         discarded.removeAll(model.main().keys());
         model.nodes.plane().discarded.addAll(discarded);
+    }
+
+    private void restoreByHand() {
+        model.main().setKeys(ownKeys(2));
+        model.main().bump(1_000_000_000);
+        model.nodes.plane().discarded.add(MISTAKE);
     }
 
     /** restore-backup copies the keys in alphabetical order. */

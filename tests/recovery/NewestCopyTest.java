@@ -40,8 +40,10 @@ class NewestCopyTest extends ModelFixture {
     void a_go_back_is_not_undone_by_the_snapshots_from_before_it(String token) {
         start(ALL_LOST, "NEWER", "MISSING");
         outage.nodes.watcher().assumeGoBack();
-        backUp(outage.data(token, "", 1), ModelOutage.timeOf(9));
-        assertRecovers(1);
+        List<String> keys = List.of("/k/1", "/k/since");
+        backUp(outage.data(token, "", 0).with(keys), ModelOutage.timeOf(9));
+        confirm().mustEnd("done", 0);
+        assertEquals(keys, outage.keys());
     }
 
     @Tag("ci")

@@ -10,6 +10,7 @@ import etcd.EtcdProgram;
 
 import inspect.EtcdImages;
 
+import nodes.ControlPlane;
 import nodes.Hook;
 
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +35,7 @@ import support.RestoreFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -56,6 +58,8 @@ class StaleSurvivorTest extends RebuildFixture {
     private static EtcdImages etcd;
     private static String earlyBackup;
     private static String lateBackup;
+    private static byte[] ofSurvivor;
+    private static String minor;
 
     private final Map<String, String> images = new HashMap<>();
     private Hook realWal;
@@ -75,6 +79,8 @@ class StaleSurvivorTest extends RebuildFixture {
             etcd.image(member, "early-" + member);
         }
         etcd.write("c", 5);
+        minor = program.get().minor();
+        ofSurvivor = etcd.backup("c");
         etcd.kill("c");
         Await.until("a write without c", StaleSurvivorTest::acceptsWrites);
         lateBackup = Base64.getEncoder().encodeToString(etcd.backup("b"));
@@ -175,9 +181,25 @@ class StaleSurvivorTest extends RebuildFixture {
     }
 
     @Test
-    void a_copy_from_before_the_survivors_volume_is_only_offered() {
+    void a_backup_that_includes_the_survivor_is_planned_however_new_its_volume_is() {
         startWith(ONLY_C.withVolume(main("c"), volume -> volume.createdAt(RECENTLY)), lateBackup);
-        assertTrue(assertPlans("survivors", "possible").next().get(0).contains("--to " + BACKUP));
+
+        assertPlans("s3_backup", "all_since_snapshot");
+    }
+
+    @Test
+    void the_backups_that_a_lone_survivor_took_of_itself_do_not_hide_the_quorums() {
+        assumeTrue(minor.equals("3.4"), "etcd-manager backs up a lone member only with etcd 3.4");
+        World world = ONLY_C;
+        for (int n = 1; n <= 5; n++) {
+            Instant at = DATA.at().plus(Duration.ofHours(n));
+            world = world.plus(ControlPlane.backup("main", ofSurvivor, "3.4.13", at));
+        }
+        startWith(world, lateBackup);
+
+        Harness.Ran plan = assertPlans("s3_backup", "all_since_snapshot");
+
+        assertEquals(BACKUP, plan.json().at("/recovery/source").asText(), plan.shown());
     }
 
     @Test

@@ -32,7 +32,7 @@ public enum TestPart {
             Pace.PER_CORE,
             "CombinationsTest ComplicationsTest DamagedFilesTest EarlierActionsInModelTest"
                     + " CopyGridTest EarlierActionsTest FaultsDuringRecoveryTest"
-                    + " LaterCopyGridTest SalvageTest"),
+                    + " LaterCopyGridTest RestoredLongAgoTest SalvageTest"),
     NODES_LOST(Pace.TWO_CLUSTERS, "AutoScalingOnNodesTest RebuildOnNodesTest RecoverOnNodesTest"),
     NODES_DAMAGED(
             Pace.TWO_CLUSTERS,

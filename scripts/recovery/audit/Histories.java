@@ -68,11 +68,14 @@ public final class Histories {
         return isGivenUp(copy) || others(copy).anyMatch(other -> supersedes(other, copy));
     }
 
+    private Stream<DataCopy> current() {
+        return copies.stream()
+                .filter(copy -> isCurrent(copy) && copy.isRead() && !copy.isRolledBack());
+    }
+
     /** The current copies that do not include it. Damage alone can shorten a log. */
     private Stream<DataCopy> others(DataCopy copy) {
-        return copies.stream()
-                .filter(other -> isCurrent(other) && other.isRead() && !other.isRolledBack())
-                .filter(other -> !other.includes(copy) && !other.hasDamagedWal());
+        return current().filter(other -> !other.includes(copy) && !other.hasDamagedWal());
     }
 
     /** Without times in the data, a quorum's later backup shows which history it has served. */
@@ -91,8 +94,7 @@ public final class Histories {
      * Whether our tags show that the operator has replaced its data, by a restore or a rollback.
      */
     boolean isGivenUp(DataCopy copy) {
-        if (copy.isRolledBack()
-                && others(copy).anyMatch(other -> isInUseAt(other, copy.seenAt()))) {
+        if (copy.isRolledBack() && current().anyMatch(other -> isInUseAt(other, copy.seenAt()))) {
             return true;
         }
         // kops update deletes our tags from the restored volumes, but not from the retired ones.

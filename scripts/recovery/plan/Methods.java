@@ -260,7 +260,7 @@ final class Methods {
                     ProblemCode.HISTORIES_DIFFER,
                     "No copy of "
                             + name
-                            + " is known to be from the etcd cluster that served last. Choose one with --to.");
+                            + " is known to have all writes, or to have been written last. Choose one with --to.");
         }
         List<String> flaws =
                 ranking.copies().stream()

@@ -43,8 +43,12 @@ public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Insta
         if (used.isEmpty() || used.get().isOfMember() || ranking.survivors().isEmpty()) {
             return Optional.empty();
         }
-        String summary =
-                "The " + used.get().description() + " has writes that the surviving data lacks.";
+        boolean continuesSurvivors = ranking.survivors().stream().allMatch(used.get()::includes);
+        String finding =
+                continuesSurvivors
+                        ? " has writes that the surviving data lacks."
+                        : " was written later than the surviving data.";
+        String summary = "The " + used.get().description() + finding;
         return Optional.of(
                 Problem.note(
                         used.get().codeIfNewer(),

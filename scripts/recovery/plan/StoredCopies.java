@@ -164,7 +164,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
             List<Rebuild.Data> backups, boolean hasSurvivor, Predicate<List<DataCopy>> isEnough)
             throws Halt {
         List<DataCopy> copies = new ArrayList<>();
-        for (Rebuild.Data backup : backups.stream().limit(MOST_BACKUPS).toList()) {
+        for (Rebuild.Data backup : backups) {
             try {
                 copies.add(reader().backup(backup));
             } catch (Halt failed) {
@@ -176,10 +176,21 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
                 copies.add(CopyReader.unreadBackup(backup, failed.getMessage()));
                 break;
             }
-            if (isEnough.test(copies)) {
+            if (isEnough.test(copies) || countOf(copies) >= MOST_BACKUPS) {
                 break;
             }
         }
         return copies;
+    }
+
+    /** A lone member of etcd 3.4 backs up the same data for as long as its outage lasts. */
+    private long countOf(List<DataCopy> backups) {
+        Predicate<DataCopy> mayRepeat =
+                backup ->
+                        backup.isBeforeEtcd35()
+                                && BackupStore.isPeriodic(backup.name())
+                                && !Observation.isExpendable(etcd);
+        return backups.stream().filter(mayRepeat).map(DataCopy::revision).distinct().count()
+                + backups.stream().filter(mayRepeat.negate()).count();
     }
 }

@@ -85,7 +85,7 @@ record CopiesView(RecoveryPlan plan) {
             return "";
         }
         if (ranking.isAbandoned(copy)) {
-            return copy.isRolledBack() ? "rolled back" : "from before a go-back";
+            return copy.isRolledBack() ? "rolled back" : "earlier history";
         }
         boolean isUnreadable = ranking.isCurrent(copy) && copy.position().isEmpty();
         return isUnreadable ? "unreadable" : standing(copy, ranking).replace('_', ' ');
