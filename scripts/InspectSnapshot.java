@@ -134,7 +134,7 @@ public final class InspectSnapshot extends ReportingCommand {
             paramLabel = "SET",
             converter = TextForm.SetOrBackupName.class,
             description =
-                    "list the Kubernetes objects (kind, namespace, name) that are in this data but not in the snapshot set or "
+                    "list the Kubernetes objects (kind, namespace, name) of this data that are missing or differ in the snapshot set or "
                             + "S3 backup SET; shows what was deleted, or what a restore lost")
     private String notIn;
 

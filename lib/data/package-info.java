@@ -3,12 +3,16 @@
 //SOURCES DatabaseSummary.java
 //SOURCES EtcdPrograms.java
 //SOURCES FileName.java
+//SOURCES Fork.java
 //SOURCES JoinedData.java
+//SOURCES KeyChanges.java
+//SOURCES KeyDigest.java
 //SOURCES KubernetesObject.java
 //SOURCES LocalRecords.java
 //SOURCES MemberFiles.java
 //SOURCES OpenedBackup.java
 //SOURCES RaftSnapshot.java
+//SOURCES UnappliedWrites.java
 //SOURCES WalEnd.java
 //SOURCES WalFile.java
 //SOURCES Workplace.java

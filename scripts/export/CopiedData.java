@@ -2,12 +2,11 @@ package scripts.export;
 
 import cluster.Plural;
 
-import image.DatabaseFile;
+import data.KeyDigest;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -27,12 +26,15 @@ record CopiedData(Path database, Optional<String> readBy, List<Omission> omissio
     }
 
     /**
-     * Reads by key the revision at which it was last written.
-     *
-     * @return what is not among them, and why; empty where everything is
+     * @param uncompared what is not among the keys, and why; empty if everything is
      */
-    String keys(Map<String, Long> into) throws IOException {
-        into.putAll(DatabaseFile.keys(database));
+    record Keys(KeyDigest digest, String uncompared) {}
+
+    Keys keys() throws IOException {
+        return new Keys(KeyDigest.of(database), uncompared());
+    }
+
+    private String uncompared() {
         if (isWhole() || missing().isEmpty()) {
             return why();
         }

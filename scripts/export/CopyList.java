@@ -5,7 +5,7 @@ import cluster.Plural;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import data.KubernetesObject;
+import data.KeyDigest;
 
 import image.Copy;
 import image.Flaw;
@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /** Shows the copies in the order of {@link FoundCopy#of}, and what each one lacks. */
 public final class CopyList {
@@ -57,29 +56,28 @@ public final class CopyList {
     /** Compares the keys of each copy with those of the newest copy of the same cluster. */
     public void readNames(Copier copier) throws IOException {
         FoundCopy newest = null;
-        Map<String, Long> keys = Map.of();
+        KeyDigest keys = null;
         for (FoundCopy copy : copies) {
             boolean isFirst = newest == null || !newest.isOfSameCluster(copy);
             if (isFirst && copies.stream().filter(copy::isOfSameCluster).count() == 1) {
                 continue; // there is nothing to compare it with
             }
             if (!copy.copy().hasDatabase()) {
-                names.put(copy, new Differences(List.of(), "its database cannot be read"));
+                names.put(copy, Differences.unknown("its database cannot be read"));
                 continue;
             }
-            Map<String, Long> own = new TreeMap<>();
-            String uncompared = "";
+            CopiedData.Keys own;
             try {
-                uncompared = copier.copy(copy, data -> data.keys(own));
+                own = copier.copy(copy, CopiedData::keys);
             } catch (Flaw damaged) {
-                names.put(copy, new Differences(List.of(), damaged.getMessage()));
+                names.put(copy, Differences.unknown(damaged.getMessage()));
                 continue;
             }
             if (isFirst) {
                 newest = copy;
-                keys = own;
+                keys = own.digest();
             }
-            names.put(copy, new Differences(KubernetesObject.lost(keys, own), uncompared));
+            names.put(copy, Differences.ofRestoring(own, keys));
         }
     }
 

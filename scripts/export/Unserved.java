@@ -8,12 +8,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import data.KubernetesObject;
-import data.KubernetesObject.Lost;
 
 import image.Flaw;
 import image.Inspected;
 
 import report.Report;
+
+import scripts.export.Differences.Lost;
 
 import store.BackupStore;
 
@@ -23,10 +24,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The objects that the newest copies hold and another recovery point does not. If that one was
@@ -111,19 +110,11 @@ public final class Unserved {
 
     private static Differences differences(FoundCopy left, FoundCopy served, Copier copier)
             throws IOException {
-        Map<String, Long> keys = new TreeMap<>();
-        Map<String, Long> now = new TreeMap<>();
         try {
-            String why = copier.copy(left, data -> data.keys(keys));
-            String whyNow = copier.copy(served, data -> data.keys(now));
-            return new Differences(
-                    KubernetesObject.unserved(
-                            keys,
-                            now,
-                            left.isOfSameCluster(served) || left.sharesMemberWith(served)),
-                    why.isEmpty() ? whyNow : why);
+            CopiedData.Keys keys = copier.copy(left, CopiedData::keys);
+            return Differences.notIn(copier.copy(served, CopiedData::keys), keys);
         } catch (Flaw damaged) {
-            return new Differences(List.of(), damaged.getMessage());
+            return Differences.unknown(damaged.getMessage());
         }
     }
 
@@ -143,6 +134,7 @@ public final class Unserved {
                             .put("written_at", Report.second(one.left.writtenAt()))
                             .put("beside", one.served.in().resource());
             one.differences.fill(node);
+            one.differences.fillChanged(node);
         }
     }
 
@@ -163,9 +155,11 @@ public final class Unserved {
     /** The result in one line. It rules out a loss only if all data was compared. */
     public String summary() {
         Set<KubernetesObject> lost = new HashSet<>();
+        Set<KubernetesObject> changed = new HashSet<>();
         boolean isComplete = gaps.isEmpty() && !compared.isEmpty();
         for (Compared one : compared) {
             one.differences.lost().forEach(loss -> lost.add(loss.object()));
+            one.differences.changed().forEach(loss -> changed.add(loss.object()));
             isComplete &= one.differences.uncompared().isEmpty();
         }
         if (reversedOrder().isPresent()) {
@@ -173,12 +167,21 @@ public final class Unserved {
                     + Plural.of(lost.size(), "later object")
                     + ", and no deleted ones";
         }
+        changed.removeAll(lost);
+        String changes = Plural.of(changed.size(), "object") + " changed";
         if (lost.isEmpty()) {
-            return isComplete
-                    ? "No objects were lost"
-                    : "Unknown whether objects were lost: not all data could be compared";
+            if (!isComplete) {
+                return "Unknown whether objects were lost: not all data could be compared";
+            }
+            if (!changed.isEmpty()) {
+                return "No objects are missing, but " + changes;
+            }
+            return compared.stream().anyMatch(one -> one.differences.mayHideDeletions())
+                    ? "No objects are missing, but deleted ones may be back"
+                    : "No objects were lost";
         }
         String count = lost.size() == 1 ? "1 object was lost" : lost.size() + " objects were lost";
+        count += changed.isEmpty() ? "" : ", and " + changes;
         return isComplete ? count : "At least " + count + ": not all data could be compared";
     }
 
@@ -187,11 +190,9 @@ public final class Unserved {
         List<String> lines = new ArrayList<>();
         List<Compared> named = compared.stream().filter(Compared::isNamed).toList();
         Set<Lost> known = new HashSet<>();
-        named.forEach(one -> known.addAll(one.differences.lost()));
+        named.forEach(one -> known.addAll(one.differences.listed()));
         for (Compared one : compared) {
-            List<Lost> further =
-                    one.differences.lost().stream().filter(loss -> !known.contains(loss)).toList();
-            Differences more = new Differences(further, one.differences.uncompared());
+            Differences more = one.differences.without(known);
             if (!one.isNamed && !more.lines().isEmpty()) {
                 lines.add("The latest S3 backup lies between the two, and adds these:");
                 lines.addAll(lines(one.left, more, isVerbose));

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import data.KubernetesObject;
-
 import node.EtcdClient;
 
 import org.junit.jupiter.api.Tag;
@@ -24,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.StreamSupport;
 
 /**
@@ -37,7 +36,7 @@ class NotInTest {
 
     private static void put(EtcdClient etcd, String... objects) throws Exception {
         for (String object : objects) {
-            etcd.put("/registry/" + object, VALUE);
+            etcd.put("/registry/" + object, VALUE + UUID.randomUUID());
         }
     }
 
@@ -124,10 +123,15 @@ class NotInTest {
                                                         + " "
                                                         + l.get("name").asText()));
                 assertEquals(
-                        List.of("missing late", "missing late", "older key"), lost, ran.shown());
+                        List.of("missing late", "missing late", "older key", "back gone"),
+                        lost,
+                        ran.shown());
+                assertEquals(
+                        List.of("busy"),
+                        ran.json().at("/not_in/0/changed").findValuesAsText("name"));
                 assertFalse(ran.shown().contains(VALUE), ran.shown());
                 String table = tool.inspect(RestoreFixture.with(compared, "-o", "table")).out();
-                assertTrue(table.startsWith("3 objects were lost\n"), table);
+                assertTrue(table.startsWith("4 objects were lost, and 1 object changed\n"), table);
                 assertFalse(table.contains("HEALTHY") || table.contains("SINGLE"), table);
                 assertTrue(table.contains("after-the-restore, compared with main in snap-"), table);
                 assertTrue(
@@ -144,19 +148,5 @@ class NotInTest {
                 }
             }
         }
-    }
-
-    /** A restore from S3 makes a new cluster, which counts its revisions anew. */
-    @Test
-    void revisions_of_another_cluster_tell_nothing() {
-        Map<String, Long> left = Map.of("/registry/pods/x/a", 9L, "/registry/pods/x/b", 10L);
-        Map<String, Long> served = Map.of("/registry/pods/x/a", 2L);
-        List<KubernetesObject.Lost> lost = KubernetesObject.unserved(left, served, false);
-        assertEquals(
-                List.of(
-                        new KubernetesObject.Lost(
-                                new KubernetesObject("pods", "x", "b"),
-                                KubernetesObject.Loss.MISSING)),
-                lost);
     }
 }
