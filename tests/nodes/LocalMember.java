@@ -68,7 +68,7 @@ public final class LocalMember {
     boolean isStopped;
 
     private final LocalEtcd cluster;
-    private final String url;
+    public final String url;
     private Optional<RunningEtcd> etcd = Optional.empty();
     private boolean hasManager;
     private int managerStarts;

@@ -3,6 +3,8 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,11 +13,15 @@ import support.RestoreFixture;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What is left on a terminal of 80 columns and 24 rows. */
 @Tag("ci")
 class LastLinesTest extends ModelFixture {
+    private static final String SECRET = "/registry/secrets/shop/";
     private static final String PANIC =
             "{\"level\":\"fatal\",\"ts\":\"2026-12-29T03:00:00Z\",\"msg\":\"failed to open\",\"error\":\"permission denied\"}";
 
@@ -67,6 +73,122 @@ class LastLinesTest extends ModelFixture {
         assertEquals(
                 List.of("Kubernetes API  Up. These steps STOP it for a time."), last(1, screen));
         assertEquals(List.of("Kubernetes API  Up, and it stays up."), last(1, beforePrompt()));
+    }
+
+    /** The survivor was restored by hand to its first key, and has been in use since. */
+    private String startWithTwoHistories(String... onlyInBackup) {
+        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "MISSING");
+        change("a", data -> data.with(List.of("/k/1", "/k/late")).bumpedTo(20));
+        List<String> keys = new ArrayList<>(List.of("/k/1"));
+        keys.addAll(List.of(onlyInBackup));
+        backUp(outage.data("main", "", 0).with(keys), ModelOutage.timeOf(5));
+        return ModelOutage.timeOf(5) + "-000001";
+    }
+
+    @Test
+    void a_plan_ends_with_the_kept_copy_and_what_only_another_one_has() {
+        String backup =
+                startWithTwoHistories(SECRET + "one", SECRET + "two", "/registry/pods/shop/web");
+
+        String screen = String.join("\n", beforePrompt());
+
+        for (String fact :
+                List.of(
+                        "Kept copy       member a, last write ",
+                        "Other writes    S3 backup " + backup + ", last write",
+                        "  Only there    3 objects: 2 secrets, 1 pods; 1 WAL write not compared",
+                        "  To keep it    --to " + backup,
+                        "account 123456789012",
+                        "Recovery point",
+                        "WARNING")) {
+            assertTrue(screen.contains(fact), fact + " in\n" + screen);
+        }
+        assertEquals(List.of("3"), outage.recover().texts("objects_given_up", "created"));
+    }
+
+    @Test
+    void key_names_can_neither_move_the_cursor_nor_fill_the_screen() {
+        startWithTwoHistories(
+                "/registry/\u001b[2J\nData loss None" + "x".repeat(2000) + "/a/b", "/k/2", "/k/3");
+
+        List<String> screen = beforePrompt();
+
+        assertEquals(1, count("1 ??2J?Data", screen), String.join("\n", screen));
+        assertEquals(1, count("Kept copy", screen), String.join("\n", screen));
+    }
+
+    @Test
+    void a_go_back_ends_with_what_it_undoes() {
+        start("CURRENT CURRENT CURRENT", "MISSING", "MISSING");
+        backUp(
+                outage.data("main", "", 0).with(List.of("/k/1", SECRET + "gone")),
+                ModelOutage.timeOf(2));
+
+        List<String> screen = beforePrompt("--to", ModelOutage.timeOf(2) + "-000001");
+
+        assertTrue(
+                screen.containsAll(
+                        List.of(
+                                "  Created       6 objects: 6 other keys",
+                                "  Changed       0 objects",
+                                "  Deleted       1 object: 1 secrets")),
+                String.join("\n", screen));
+        assertEquals(1, count("Recovery point", screen), String.join("\n", screen));
+    }
+
+    @Test
+    void a_database_that_cannot_be_read_leaves_the_count_unknown_and_the_plan_as_it_is() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        String[] command = confirming("--to", "night-1");
+        outage.nodes.on("fetch_database").fail();
+
+        List<String> screen = beforePrompt("--to", "night-1");
+
+        assertEquals(1, count("Undone          Unknown.", screen), String.join("\n", screen));
+        assertEquals(List.of(command), List.of(confirming("--to", "night-1")));
+    }
+
+    @Test
+    void no_database_is_fetched_to_count_unless_a_plan_with_a_loss_awaits_a_decision() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        String[] command = confirming("--to", "night-1");
+        outage.mayStopApi = true;
+        List<String> fetches = new ArrayList<>();
+        outage.nodes
+                .on("fetch_database", "fetch_member")
+                .before(call -> fetches.add(call.function()));
+
+        outage.recover();
+        outage.recover(command).mustEnd("done", 0);
+
+        assertEquals(List.of(), fetches);
+        assertEquals(Combination.keys(2), outage.keys());
+    }
+
+    @Test
+    void a_failed_run_leaves_its_plan_and_its_report_in_private_files() throws Exception {
+        start("DAMAGED DAMAGED DAMAGED", "MISSING", "OLDER");
+        String[] command = confirming();
+        outage.nodes.on("switch_member").fail();
+
+        Harness.Ran ran = outage.recover(command);
+
+        Path evidence = Path.of(ran.json().get("evidence").asText());
+        String plan = privateText(evidence, "-plan.txt");
+        assertTrue(plan.contains("\nSteps, about") && plan.contains("\nData loss "), plan);
+        assertTrue(plan.endsWith("\nPlan id: " + command[2] + "\n"), plan);
+        assertEquals(
+                ran.json(), new ObjectMapper().readTree(privateText(evidence, "-report.json")));
+    }
+
+    private static String privateText(Path folder, String suffix) throws Exception {
+        try (Stream<Path> files = Files.list(folder)) {
+            Path file = files.filter(it -> it.toString().endsWith(suffix)).findAny().orElseThrow();
+            assertEquals(
+                    "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+            return Files.readString(file);
+        }
     }
 
     @Test

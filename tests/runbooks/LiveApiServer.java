@@ -10,11 +10,12 @@ import support.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** A real kube-apiserver and kube-controller-manager on an etcd, without nodes. */
-final class LiveApiServer implements AutoCloseable {
+public final class LiveApiServer implements AutoCloseable {
     private static final String START =
             """
             openssl genrsa -out key 2048 && echo 'live,admin,admin' >tokens &&
@@ -55,18 +56,25 @@ final class LiveApiServer implements AutoCloseable {
     final Path encryption;
     final Map<String, String> env;
     private final Path folder;
-    private final Processes.Started server;
-    private final Processes.Started controllers;
+    private final List<Processes.Started> programs = new ArrayList<>();
 
     /**
      * @param path has kube-apiserver and kubectl
      */
     LiveApiServer(Path folder, String path, String etcdUrl, boolean encrypts) throws Exception {
+        this(folder, path, etcdUrl, encrypts ? KEY : "");
+        programs.add(0, Processes.start(folder, env, "sh", "-c", CONTROLLERS));
+    }
+
+    /** Its Secrets are not encrypted. */
+    public static LiveApiServer withoutControllers(Path folder, String etcdUrl) throws Exception {
+        return new LiveApiServer(folder, System.getenv("PATH"), etcdUrl, "");
+    }
+
+    private LiveApiServer(Path folder, String path, String etcdUrl, String key) throws Exception {
         this.folder = Files.createDirectory(folder);
         encryption =
-                Files.writeString(
-                        folder.resolve("encryption.yaml"),
-                        ENCRYPTION.formatted(encrypts ? KEY : ""));
+                Files.writeString(folder.resolve("encryption.yaml"), ENCRYPTION.formatted(key));
         env =
                 Map.of(
                         "PATH",
@@ -78,7 +86,7 @@ final class LiveApiServer implements AutoCloseable {
         String values =
                 "PORT=%d URL=%s ENCRYPTION=encryption.yaml%n".formatted(Ports.reserve(), etcdUrl);
         Files.writeString(folder.resolve("egress.yaml"), EGRESS);
-        server = Processes.start(folder, env, "sh", "-c", values + START);
+        programs.add(Processes.start(folder, env, "sh", "-c", values + START));
         Await.until(
                 "the live API server",
                 () ->
@@ -90,11 +98,10 @@ final class LiveApiServer implements AutoCloseable {
                                                 "sleep 1; kubectl config current-context && kubectl get --raw /readyz")
                                         .code()
                                 == 0);
-        controllers = Processes.start(folder, env, "sh", "-c", CONTROLLERS);
     }
 
     /** The output of a script that must succeed. */
-    String shell(String script) throws IOException, InterruptedException {
+    public String shell(String script) throws IOException, InterruptedException {
         Processes.Ended ended = Processes.run(folder, env, "sh", "-ec", script);
         assertEquals(0, ended.code(), script + ended.err());
         return ended.out().strip();
@@ -102,7 +109,7 @@ final class LiveApiServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Processes.Started program : List.of(controllers, server)) {
+        for (Processes.Started program : programs) {
             program.process().destroyForcibly().onExit().join();
             Files.delete(program.out());
             Files.delete(program.err());

@@ -17,7 +17,7 @@ public enum TestPart {
             Pace.PER_CORE,
             "advice aws cluster command docs incidents released report restore scripts steps"
                     + " store support"),
-    INSPECT(Pace.PER_CORE, "etcd image inspect RestoreObjectsTest"),
+    INSPECT(Pace.PER_CORE, "etcd image inspect GoBackCostTest RestoreObjectsTest"),
     SCHEDULE(
             Pace.PER_CORE,
             "ScheduledTest ScheduledContainerTest ScheduledCopiesTest ScheduledSnapshotsTest ScheduledInCompanyTest"

@@ -14,6 +14,9 @@ import image.Log;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
+import scripts.recovery.plan.RebuildSources;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Stakes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
@@ -150,6 +153,14 @@ public final class CachedReadings implements Readings {
     public Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base)
             throws Halt, UnusableCopy {
         return databases.salvage(snapshot, base);
+    }
+
+    /** What this plan gives up. A database that cannot be read leaves its count unknown. */
+    public List<Cost> costsOf(RecoveryPlan plan) {
+        try (Databases scratch = databases.scratch()) {
+            MemberCopies copies = new MemberCopies(nodes, scratch);
+            return new Costs(new Stakes(plan), new RebuildSources(this), scratch, copies).count();
+        }
     }
 
     /** For a member that may have run since its WAL was read. */

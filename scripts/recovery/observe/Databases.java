@@ -52,7 +52,7 @@ public final class Databases implements AutoCloseable {
         T into(Path folder) throws IOException;
     }
 
-    private interface Query<T> {
+    interface Query<T> {
         T on(Path database) throws IOException;
     }
 
@@ -104,6 +104,11 @@ public final class Databases implements AutoCloseable {
         } catch (AwsFailure unknown) {
             return Optional.empty();
         }
+    }
+
+    /** Shares no copy with this one, or with another run. */
+    Databases scratch() {
+        return new Databases(connection, console, "scratch");
     }
 
     KeptReadings kept() {
@@ -201,7 +206,7 @@ public final class Databases implements AutoCloseable {
                 });
     }
 
-    private static <T> T read(LocalCopy copy, Query<T> query) throws Halt, UnusableCopy {
+    static <T> T read(LocalCopy copy, Query<T> query) throws Halt, UnusableCopy {
         try {
             return Files.isDirectory(copy.path())
                     ? query.on(MemberFiles.database(copy.path()))

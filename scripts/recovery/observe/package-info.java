@@ -1,5 +1,7 @@
 //SOURCES CachedReadings.java
 //SOURCES Comparisons.java
+//SOURCES Cost.java
+//SOURCES Costs.java
 //SOURCES Databases.java
 //SOURCES Download.java
 //SOURCES EvidenceFolders.java

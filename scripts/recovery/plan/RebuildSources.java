@@ -133,10 +133,34 @@ public record RebuildSources(Readings readings) {
     }
 
     /** The verified data of a rebuild, on this machine. */
-    LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
+    public LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
         return rebuild.salvage().isEmpty()
                 ? fetch(rebuild.etcd(), rebuild.data(), now)
                 : salvage(rebuild, now).files();
+    }
+
+    /** The data of a ranked copy. Empty unless the ranking has brought it to this machine. */
+    public Optional<LocalCopy> fetched(String etcd, DataCopy copy, Observation now)
+            throws Halt, UnusableCopy {
+        Salvage salvage = copy.data().salvage();
+        if (salvage == null) {
+            return copy.is(DataCopy.Kind.S3_BACKUP)
+                    ? Optional.of(fetch(etcd, copy.data(), now))
+                    : Optional.empty();
+        }
+        if (copy.origin() == Rebuild.Origin.SNAPSHOT_SET) {
+            return Optional.of(salvage(etcd, copy.name(), salvage.base(), now).files());
+        }
+        Optional<MemberDisk> disk = now.mounted(etcd, copy.name());
+        return disk.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        salvage(etcd, disk.get(), disk.get().token(), salvage.base(), now).files());
+    }
+
+    /** The URL of a backup's folder. */
+    public static Optional<String> urlOf(String etcd, String backup, Observation now) {
+        return now.store(etcd).flatMap(store -> storedAs(store, backup));
     }
 
     /** For a rebuild from a member's files. */
@@ -186,7 +210,7 @@ public record RebuildSources(Readings readings) {
         return readings.member(contentsOf(location, now));
     }
 
-    private Inspected contentsOf(String location, Observation now) throws Halt, UnusableCopy {
+    public Inspected contentsOf(String location, Observation now) throws Halt, UnusableCopy {
         Snapshot snapshot = now.facts().snapshots().get(location);
         Optional<Inspected> read =
                 snapshot == null ? Optional.empty() : readings.snapshot(snapshot);

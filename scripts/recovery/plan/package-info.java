@@ -39,6 +39,7 @@
 //SOURCES Selection.java
 //SOURCES Signs.java
 //SOURCES SnapshotWait.java
+//SOURCES Stakes.java
 //SOURCES StepOrder.java
 //SOURCES StoredCopies.java
 //SOURCES Strategy.java

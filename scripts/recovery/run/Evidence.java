@@ -29,6 +29,13 @@ public record Evidence(Path folder) {
         }
     }
 
+    /** Saves a file that only its owner can read, because the folder may be the operator's own. */
+    void save(String name, String text) throws IOException {
+        Path part = Files.createTempFile(folder, name, ".part");
+        Files.writeString(part, text);
+        Files.move(part, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
     /** The next record replaces the damaged ones on the nodes. */
     void keepDamaged(Map<String, byte[]> records) throws IOException {
         for (Map.Entry<String, byte[]> record : records.entrySet()) {

@@ -9,10 +9,12 @@ import cluster.ProblemCode;
 import process.Clock;
 
 import report.ChangeSection.Change;
+import report.Report;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.observe.Cost;
 import scripts.recovery.observe.RecordSearch;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.observe.Workers;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** One run of recover: it checks that the plan can finish, has it confirmed, and carries it out. */
 public final class RecoveryRun {
@@ -45,8 +48,13 @@ public final class RecoveryRun {
      *
      * @param planId after --plan
      * @param onTerminal shows the plan and asks. False if there is no terminal
+     * @param planText the plan as it was shown, or as it would have been
      */
-    public record Answer(boolean isYes, Optional<String> planId, BooleanSupplier onTerminal) {}
+    public record Answer(
+            boolean isYes,
+            Optional<String> planId,
+            BooleanSupplier onTerminal,
+            Supplier<String> planText) {}
 
     /** How a run can end without a {@link Halt}. */
     public enum Result {
@@ -70,6 +78,12 @@ public final class RecoveryRun {
     private final RecoveryPlan firstPlan;
     private List<Check> checks = List.of();
     private List<NodeQueries.LogTail> logs = List.of();
+    private List<Cost> costs = List.of();
+    private String countedPlan = "";
+
+    /** How the files of this run begin in the evidence folder, which later runs share. */
+    private String filePrefix = "";
+
     private boolean isApplying;
     private boolean hasSavedLogs;
 
@@ -222,7 +236,11 @@ public final class RecoveryRun {
         EtcdGuard.check(plan());
         Consent consent = new Consent(plan());
         if (answer.planId().filter(id -> !consent.knows(id)).isPresent()) {
+            countCosts();
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
+        }
+        if (!answer.isYes()) {
+            countCosts();
         }
         if (!answer.isYes() && !answer.onTerminal().getAsBoolean()) {
             seen.readings().keepIn(evidence.folder());
@@ -231,11 +249,14 @@ public final class RecoveryRun {
         boolean hasSeenPlan = !answer.isYes() || answer.planId().equals(Optional.of(plan().id()));
         Optional<Halt> objection = consent.objectionAtStart(request.target());
         if (!hasSeenPlan && objection.isPresent()) {
+            countCosts();
             throw objection.get();
         }
         lock.acquire(now());
         evidence.create();
         evidence.keepDamaged(stored.damagedFiles());
+        filePrefix = "recover-" + Report.second(progress.clock().instant()).replaceAll("[-:]", "");
+        save("-plan.txt", answer.planText().get() + "\nPlan id: " + plan().id() + "\n");
         if (hasSeenPlan || !record().confirmation().isGiven()) {
             confirm(consent);
         }
@@ -253,6 +274,34 @@ public final class RecoveryRun {
             throw failed;
         }
         return Result.DONE;
+    }
+
+    /** Only for a plan that awaits a decision, because it reads whole databases. */
+    private void countCosts() {
+        costs = seen.readings().costsOf(plan());
+        countedPlan = plan().id();
+    }
+
+    /** Empty if this run has not counted them, or if another plan is open by now. */
+    public List<Cost> costs() {
+        return !plan().hasWork() || countedPlan.equals(plan().id()) ? costs : List.of();
+    }
+
+    /** Does nothing unless the run has passed the confirmation. */
+    public void saveReport(String json) {
+        if (isApplying) {
+            save("-report.json", json);
+        }
+    }
+
+    /** A full disk on this machine is no reason to stop. */
+    private void save(String suffix, String text) {
+        try {
+            evidence.save(filePrefix + suffix, text);
+        } catch (IOException e) {
+            tools.stderr()
+                    .accept("WARNING: cannot save " + filePrefix + suffix + ": " + e.getMessage());
+        }
     }
 
     private void confirm(Consent consent) {

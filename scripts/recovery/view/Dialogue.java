@@ -15,6 +15,7 @@ import report.Outcome;
 import report.Report;
 import report.TerminalText;
 
+import scripts.recovery.plan.Stakes;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Halt;
 
@@ -22,9 +23,11 @@ import steps.RecoverySteps;
 
 import store.BackupStores;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +38,7 @@ public final class Dialogue {
     private final BackupStores stores;
     private final boolean showsTable;
     private Optional<Foreseen> stoppedBy = Optional.empty();
-    private boolean isPlanShown;
+    private Optional<String> shownPlan = Optional.empty();
 
     public Dialogue(Context ops, RecoveryRun recovery, BackupStores stores, boolean showsTable) {
         this.ops = ops;
@@ -55,7 +58,8 @@ public final class Dialogue {
                         stores.again(),
                         ops.console());
         RecoveryRun.Answer answer =
-                new RecoveryRun.Answer(plan.isYes(), plan.named(), this::isConfirmedOnTerminal);
+                new RecoveryRun.Answer(
+                        plan.isYes(), plan.named(), this::isConfirmedOnTerminal, this::planText);
         try {
             return advice.after(recovery.run(answer));
         } catch (Halt halt) {
@@ -85,7 +89,7 @@ public final class Dialogue {
 
     /** Whether the operator has seen the plan on a terminal, and has not typed yes. */
     public boolean wasDeclined() {
-        return isPlanShown && !recovery.isApplying();
+        return shownPlan.isPresent() && !recovery.isApplying();
     }
 
     private void describe(Report report) {
@@ -111,22 +115,38 @@ public final class Dialogue {
         if (!ops.console().isInteractive()) {
             return false;
         }
-        Report preview = ops.scratchReport();
-        preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
-        describe(preview);
-        preview.end(Outcome.PLANNED, ops.console().time());
-        PrintWriter out = new TerminalText(ops.console().err());
-        new RecoverView(recovery, ops.console(), Optional.empty()).printState(preview, out);
-        out.flush();
-        isPlanShown = true;
+        shownPlan = Optional.of(renderedPlan());
+        ops.console().err().writeBytes(shownPlan.get().getBytes(StandardCharsets.UTF_8));
+        ops.console().err().flush();
         String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
         return ops.console()
                 .ask("Type yes to " + verb + ops.report().cluster() + ": ", ops.stop())
                 .equals("yes");
     }
 
+    private String renderedPlan() {
+        Report preview = ops.scratchReport();
+        preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
+        describe(preview);
+        preview.end(Outcome.PLANNED, ops.console().time());
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintWriter out = new TerminalText(text);
+        new RecoverView(recovery, ops.console(), Optional.empty()).printState(preview, out);
+        out.flush();
+        return text.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Without colours. */
+    private String planText() {
+        return shownPlan.orElseGet(this::renderedPlan).replaceAll("\\e\\[\\d+m", "");
+    }
+
+    /** Completes the final report, which the evidence folder gets too. */
     public void fill(ObjectNode json) {
         new RecoverReport(recovery).fill(json);
+        new CostView(new Stakes(recovery.plan()), recovery.costs())
+                .fill(json.putArray("objects_given_up"));
+        recovery.saveReport(TerminalText.lines(json.toPrettyString()) + "\n");
     }
 
     public void printTable(PrintWriter out) {

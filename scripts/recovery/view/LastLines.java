@@ -12,6 +12,7 @@ import report.Row;
 import report.Rows;
 
 import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.plan.Stakes;
 import scripts.recovery.run.RecoveryRun;
 
 import java.util.ArrayList;
@@ -65,6 +66,10 @@ public record LastLines(RecoveryRun run) {
                             "etcd",
                             String.join(" and ", quorums)
                                     + ": up. These steps can STOP it for a time."));
+        }
+        List<Row> costs = new CostView(new Stakes(run.plan()), run.costs()).rows();
+        if (!costs.isEmpty()) {
+            blocks.add(new Rows("", costs));
         }
         blocks.add(new Rows("", rows));
         return blocks;

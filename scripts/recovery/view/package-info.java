@@ -1,6 +1,7 @@
 //SOURCES Advice.java
 //SOURCES CauseView.java
 //SOURCES CopiesView.java
+//SOURCES CostView.java
 //SOURCES Dialogue.java
 //SOURCES DoubtView.java
 //SOURCES FallbackView.java
