@@ -1,8 +1,9 @@
 package data;
 
+import cluster.Write;
+
 import image.DatabaseFile;
 import image.Flaw;
-import image.KeyCopy;
 import image.Revisions;
 import image.Revisions.Revision;
 
@@ -15,7 +16,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -24,8 +24,6 @@ import java.util.stream.LongStream;
  * because those include every Secret, and takes about 120 MB for a million keys.
  */
 public final class KeyDigest {
-    private static final String MASTER_LEASES = "/registry/masterleases/";
-
     /**
      * The last write to a key.
      *
@@ -78,13 +76,6 @@ public final class KeyDigest {
         return builder.endingAt(contents.revision());
     }
 
-    /** Kubernetes writes these all the time, and writes them again after a restore. */
-    static boolean isHeartbeat(String key) {
-        return key.startsWith("/registry/leases/")
-                || key.startsWith(MASTER_LEASES)
-                || key.equals(KeyCopy.COMPACTION_KEY);
-    }
-
     /** Takes the revisions of a database, oldest first. */
     public static final class Builder implements Consumer<Revision> {
         private final Map<String, String> folders = new HashMap<>();
@@ -98,16 +89,16 @@ public final class KeyDigest {
         @Override
         public void accept(Revision write) {
             String key = write.key();
-            long value = UUID.nameUUIDFromBytes(write.value()).getMostSignificantBits();
+            Write hashed = Write.put(key, write.value());
             boolean mayRepeat =
                     write.isDeletion()
-                            || key.startsWith(MASTER_LEASES)
-                            || key.equals(KeyCopy.COMPACTION_KEY);
+                            || hashed.kind() == Write.Kind.MASTER_LEASE
+                            || hashed.kind() == Write.Kind.COMPACTION;
             revisions.add(write.number());
-            records.add((Revisions.hash(key) + value) << 1 | (mayRepeat ? 1 : 0));
+            records.add((hashed.key() + hashed.value()) << 1 | (mayRepeat ? 1 : 0));
             lastGap = write.number() > last + 1 ? write.number() - 1 : lastGap;
             last = write.number();
-            if (isHeartbeat(key)) {
+            if (hashed.kind() != Write.Kind.OBJECT) {
                 return;
             }
             int slash = key.lastIndexOf('/') + 1;
@@ -117,7 +108,7 @@ public final class KeyDigest {
                             key.substring(slash).getBytes(StandardCharsets.ISO_8859_1),
                             write.isDeletion() ? 0 : write.createdAt(),
                             write.number(),
-                            value));
+                            hashed.value()));
             if (keys.size() > 2 * distinctKeys) {
                 dropSuperseded();
             }

@@ -1,8 +1,11 @@
 package data;
 
+import cluster.Write;
+
 import image.Image;
 import image.ImageFile;
 import image.LogRecords;
+import image.WalEntry;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +38,8 @@ public final class UnappliedWrites {
         if (type == LogRecords.ENTRY) {
             WalEntry entry = WalEntry.parse(data);
             indexes.tailSet(entry.index()).clear(); // A new leader can overwrite the end.
-            if (entry.writes().stream().anyMatch(write -> !KeyDigest.isHeartbeat(write.key()))) {
+            if (entry.writes().stream()
+                    .anyMatch(write -> Write.Kind.of(write.key()) == Write.Kind.OBJECT)) {
                 indexes.add(entry.index());
             }
         }

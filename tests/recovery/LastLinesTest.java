@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import nodes.EtcdData;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,9 +80,14 @@ class LastLinesTest extends ModelFixture {
     /** The survivor was restored by hand to its first key, and has been in use since. */
     private String startWithTwoHistories(String... onlyInBackup) {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "MISSING");
-        change("a", data -> data.with(List.of("/k/1", "/k/late")).bumpedTo(20));
+        change(
+                "a",
+                data ->
+                        data.with(List.of("/k/1", EtcdData.lease(ModelOutage.timeOf(7)), "/k/late"))
+                                .bumpedTo(20));
         List<String> keys = new ArrayList<>(List.of("/k/1"));
         keys.addAll(List.of(onlyInBackup));
+        keys.add(EtcdData.lease(ModelOutage.timeOf(5)));
         backUp(outage.data("main", "", 0).with(keys), ModelOutage.timeOf(5));
         return ModelOutage.timeOf(5) + "-000001";
     }
@@ -94,8 +101,9 @@ class LastLinesTest extends ModelFixture {
 
         for (String fact :
                 List.of(
-                        "Kept copy       member a, last write ",
+                        "Kept copy       member a, last write " + ModelOutage.timeOf(7),
                         "Other writes    S3 backup " + backup + ", last write",
+                        ModelOutage.timeOf(5) + "\n  Only there",
                         "  Only there    3 objects: 2 secrets, 1 pods; 1 WAL write not compared",
                         "  To keep it    --to " + backup,
                         "account 123456789012",

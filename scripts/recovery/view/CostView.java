@@ -14,10 +14,8 @@ import scripts.recovery.observe.Cost.Kind;
 import scripts.recovery.plan.Stakes;
 import scripts.recovery.state.DataCopy;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Shows which copy of main a plan keeps, and how many objects it gives up. */
@@ -58,12 +56,8 @@ record CostView(Stakes stakes, List<Cost> costs) {
     }
 
     private static String facts(DataCopy copy) {
-        String time = lastWriteOf(copy).map(Report::second).orElse("unknown");
+        String time = copy.lastWriteAt().map(Report::second).orElse("unknown");
         return copy.description() + ", last write " + time;
-    }
-
-    private static Optional<Instant> lastWriteOf(DataCopy copy) {
-        return Optional.empty();
     }
 
     private static String onlyThere(Cost cost) {
