@@ -1,11 +1,10 @@
 package cluster;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Looks for the other copy's last writes in this copy's database. The newest write that both have
@@ -23,18 +22,18 @@ final class DatabaseComparison {
     private final Position other;
     private final StoredKeys keys;
 
-    /** The writes in this copy's WAL that its database does not have yet. */
-    private final Set<Write> unapplied;
+    /** The entries in this copy's WAL that its database does not have yet. */
+    private final List<LoggedEntry> unapplied;
 
-    /** The same for the other copy, as entries. */
+    /** The same for the other copy. */
     private final List<LoggedEntry> pending;
 
     DatabaseComparison(Position own, Position other) {
         this.own = own;
         this.other = other;
         keys = own.writes().keys().orElseThrow();
-        unapplied = WalComparison.indexesOf(own.usableWal(keys.applied())).keySet();
-        pending = other.writes().wal(other.writes().applied(), Long.MAX_VALUE);
+        unapplied = own.usableWal(keys.applied());
+        pending = other.writes().unapplied();
     }
 
     CopyOrder result() throws Writes.Unreadable {
@@ -48,7 +47,8 @@ final class DatabaseComparison {
             window = afterAnchorIn(own.writes().upTo(Long.MAX_VALUE, SEARCHED));
         }
         if (window.isEmpty()) {
-            boolean lacksAll = keys.revision() <= 1 && !lacked(0, List.of()).isEmpty();
+            boolean lacksAll =
+                    keys.revision() <= 1 && !shownWith(Stream.empty()).takeAll(pending).isEmpty();
             return lacksAll ? CopyOrder.LACKS : CopyOrder.CANNOT_TELL;
         }
         return ofMissed(window.get())
@@ -70,25 +70,21 @@ final class DatabaseComparison {
 
     /** Empty if none of these records has an anchor in the other's WAL. */
     private Optional<Window> afterAnchorIn(List<StoredWrite> records) {
-        Map<Write, Long> indexes = WalComparison.indexesOf(pending);
-        for (int n = 0; n < records.size(); n++) {
-            StoredWrite record = records.get(n);
-            if (record.isUnique() && indexes.containsKey(record.write())) {
-                List<LoggedEntry> entries =
-                        lacked(indexes.get(record.write()), records.subList(0, n + 1));
-                return Optional.of(new Window(entries, record.revision()));
+        Map<Write, Long> indexes = ShownWrites.indexesOf(pending);
+        for (StoredWrite anchor : records) {
+            long index = indexes.getOrDefault(anchor.write(), 0L);
+            if (anchor.isUnique() && index > 0) {
+                ShownWrites shown =
+                        shownWith(records.stream().filter(it -> it.revision() > anchor.revision()));
+                List<LoggedEntry> later = other.writes().wal(index, Long.MAX_VALUE);
+                return Optional.of(new Window(shown.takeAll(later), anchor.revision()));
             }
         }
         return Optional.empty();
     }
 
-    /** The other's entries after this index with a write that this copy does not show. */
-    private List<LoggedEntry> lacked(long index, List<StoredWrite> records) {
-        Set<Write> shown = new HashSet<>(unapplied);
-        records.forEach(record -> shown.add(record.write()));
-        return pending.stream()
-                .filter(entry -> entry.index() > index && !shown.containsAll(entry.writes()))
-                .toList();
+    private ShownWrites shownWith(Stream<StoredWrite> records) {
+        return new ShownWrites(unapplied, records);
     }
 
     /**
@@ -105,7 +101,14 @@ final class DatabaseComparison {
 
     private CopyOrder withDatabase(StoredKeys theirs) throws Writes.Unreadable {
         List<StoredWrite> tail = other.writes().tail();
-        if (tail.stream().anyMatch(this::isBeyondEnd)) {
+        List<StoredWrite> later = recordsAfter(theirs.revision());
+        ShownWrites shown = shownWith(later.stream());
+        List<StoredWrite> beyond =
+                tail.stream()
+                        .filter(it -> it.revision() > keys.revision() && !shown.take(it.write()))
+                        .toList();
+        // An unapplied entry can delete keys without naming them.
+        if (beyond.stream().anyMatch(it -> !it.write().isDeletion() || unapplied.isEmpty())) {
             return CopyOrder.LACKS;
         }
         long last = tail.isEmpty() ? 0 : tail.get(0).revision();
@@ -115,9 +118,8 @@ final class DatabaseComparison {
         if (differs(near, matches, theirs) || lacksAny(tail, near) || recreates(tail, last)) {
             return CopyOrder.LACKS;
         }
-        List<StoredWrite> later = recordsAfter(theirs.revision());
         Optional<Window> anchored = afterAnchorIn(later);
-        Window window = anchored.orElse(new Window(lacked(0, later), theirs.revision()));
+        Window window = anchored.orElse(new Window(shown.takeAll(pending), theirs.revision()));
         Optional<CopyOrder> missed = ofMissed(window);
         if (missed.isPresent() || anchored.isPresent() && !window.hasObject()) {
             return missed.orElse(CopyOrder.INCLUDES);
@@ -130,21 +132,14 @@ final class DatabaseComparison {
                 theirs.applied() >= other.index()
                         || !pending.isEmpty() && pending.get(0).index() == theirs.applied() + 1;
         boolean showsWal = hasWholeWal && !window.hasObject();
-        if (showsWal && showsAllAfter(anchor, tail, near, theirs)) {
+        boolean showsEnd = beyond.stream().allMatch(record -> record.write().isHeartbeat());
+        if (showsWal && showsEnd && showsAllAfter(anchor, tail, near, theirs)) {
             return CopyOrder.INCLUDES;
         }
         // etcd saves a member's database every 100 ms, so its WAL is only a moment ahead.
         return anchor.isPresent() && (showsWal || other.hasOwnDatabase()) && continues(theirs)
                 ? CopyOrder.PROBABLY
                 : CopyOrder.CANNOT_TELL;
-    }
-
-    /** An unapplied entry can delete keys without naming them. */
-    private boolean isBeyondEnd(StoredWrite record) {
-        boolean mayBeUnnamed = record.write().isDeletion() && own.hasLaterEntries();
-        return record.revision() > keys.revision()
-                && !unapplied.contains(record.write())
-                && !mayBeUnnamed;
     }
 
     private static boolean has(List<StoredWrite> records, StoredWrite wanted) {
@@ -226,9 +221,9 @@ final class DatabaseComparison {
     }
 
     private boolean isShown(StoredWrite record, List<StoredWrite> near) {
-        boolean isUnapplied = record.revision() > keys.revision();
         return record.write().isHeartbeat()
-                || (isUnapplied ? unapplied.contains(record.write()) : has(near, record));
+                || record.revision() > keys.revision()
+                || has(near, record);
     }
 
     /** An entry adds at most one revision. A bump breaks that, and a snapshot restore usually. */

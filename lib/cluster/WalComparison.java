@@ -1,9 +1,9 @@
 package cluster;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Looks for the other copy's last writes in this copy's WAL. A WAL is never compacted, so it shows
@@ -58,44 +58,36 @@ record WalComparison(Position own, Position other) {
     }
 
     private Optional<CopyOrder> byRecords(List<LoggedEntry> wal) throws Writes.Unreadable {
-        Map<Write, Long> indexes = indexesOf(wal);
+        Map<Write, Long> indexes = ShownWrites.indexesOf(wal);
         List<StoredWrite> tail = other.writes().tail();
         List<StoredWrite> shared =
                 tail.stream()
-                        .filter(record -> record.isUnique() && indexes.containsKey(record.write()))
+                        .filter(it -> it.isUnique() && indexes.getOrDefault(it.write(), 0L) > 0)
                         .toList();
         if (shared.isEmpty()) {
             return Optional.empty();
         }
+        StoredWrite first = shared.get(shared.size() - 1);
         StoredWrite anchor = shared.get(0);
-        long anchorIndex = indexes.get(anchor.write());
+        ShownWrites shown =
+                new ShownWrites(own.usableWal(indexes.get(anchor.write()) - 1), Stream.empty());
         // A compaction beyond the anchor can have dropped the record of a deletion.
         boolean isCertain = other.writes().keys().orElseThrow().compacted() <= anchor.revision();
-        for (StoredWrite record : tail.subList(0, tail.indexOf(shared.get(shared.size() - 1)))) {
-            long least = record.isAfter(anchor) ? anchorIndex : 0;
-            if (indexes.getOrDefault(record.write(), -1L) >= least) {
+        for (StoredWrite record : tail.subList(0, tail.indexOf(first))) {
+            Write write = record.write();
+            if (record.isAfter(anchor) ? shown.take(write) : indexes.containsKey(write)) {
                 continue;
             }
-            if (!record.write().isDeletion()) {
+            if (!write.isDeletion()) {
                 return Optional.of(CopyOrder.LACKS);
             }
             // The WAL does not name the keys that a range or an expired lease has deleted.
-            isCertain &= !record.isAfter(anchor) || record.write().isHeartbeat();
+            isCertain &= !record.isAfter(anchor) || write.isHeartbeat();
         }
-        for (LoggedEntry entry : other.writes().wal(other.writes().applied(), Long.MAX_VALUE)) {
-            for (Write write : entry.writes()) {
-                if (indexes.getOrDefault(write, -1L) < anchorIndex) {
-                    return Optional.of(ofLacked(own, other, entry));
-                }
-            }
+        List<LoggedEntry> lacked = shown.takeAll(other.writes().unapplied());
+        if (!lacked.isEmpty()) {
+            return Optional.of(ofLacked(own, other, lacked.get(0)));
         }
         return isCertain ? Optional.of(CopyOrder.INCLUDES) : Optional.empty();
-    }
-
-    /** By write, its last entry. */
-    static Map<Write, Long> indexesOf(List<LoggedEntry> wal) {
-        Map<Write, Long> indexes = new HashMap<>();
-        wal.forEach(entry -> entry.writes().forEach(write -> indexes.put(write, entry.index())));
-        return indexes;
     }
 }

@@ -39,8 +39,6 @@ final class Database {
     /** A page has its values within it, and etcd takes no request above 10 MiB without a warning. */
     private static final long LONGEST_PAGE = 64 << 20;
     private static final int IS_BUCKET = 0x1;
-    /** Eight bytes, an underscore, eight bytes; a deleted key has one more (server/storage/mvcc/revision.go). */
-    private static final int REVISION = 17;
     private static final Links SIMPLE = new Links(1, new long[0]);
 
     private final Content file;
@@ -177,21 +175,6 @@ final class Database {
         return 0;
     }
 
-    /** A revision of a key in the database. A deleted key has one too. */
-    interface KeyListener {
-        void key(String name, long revision, boolean isDeleted);
-    }
-
-    /** Tells of every revision that is left, in their order. Values are not read. */
-    void keys(KeyListener listener) {
-        Page root = bucket("key");
-        if (root != null) {
-            pagesRead = 0;
-            mostPages = (int) meta.pages; // a tree has each page once
-            walk(root, MOST_LEVELS, element -> key(element, listener));
-        }
-    }
-
     /** Passes on every record of the key-value store, in the order of the revisions. */
     void revisions(BiConsumer<byte[], byte[]> listener) {
         Page root = bucket("key");
@@ -239,25 +222,6 @@ final class Database {
             walk(root, MOST_LEVELS, element -> types.add(new Message(read(element.key, element.keySize)).number(2)));
         }
         return types;
-    }
-
-    private void key(Element element, KeyListener listener) {
-        if (element.valueSize == 0) {
-            return; // A revision bump leaves such a record.
-        }
-        // A key-value pair begins with its key (api/mvccpb/kv.proto): 0x0A, the length as a varint, the key.
-        Bytes head = Bytes.little("a key", read(element.value, Math.min(element.valueSize, 8)));
-        int length = 0;
-        int at = 1;
-        for (int shift = 0; shift < 28; shift += 7) {
-            int next = head.u8(at++);
-            length |= (next & 0x7F) << shift;
-            if (next < 0x80) {
-                break;
-            }
-        }
-        listener.key(new String(read(element.value + at, length), StandardCharsets.UTF_8),
-                revision(read(element.key, 8)), element.keySize > REVISION);
     }
 
     /** How many pages of the file a page takes, and to which pages it leads. */

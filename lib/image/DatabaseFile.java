@@ -13,10 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -72,26 +70,6 @@ public record DatabaseFile(
                             .collect(Collectors.toSet()),
                     records.keys(database.consistentIndex(), records.tail()));
         }
-    }
-
-    /**
-     * By key, the revision at which it was last written. Values are never read: they are the
-     * cluster's Secrets.
-     */
-    public static Map<String, Long> keys(Path file) throws IOException {
-        Map<String, Long> keys = new TreeMap<>();
-        try (ImageFile source = new ImageFile(file)) {
-            Database.of(new Image(source))
-                    .keys(
-                            (name, revision, isDeleted) -> {
-                                if (isDeleted) {
-                                    keys.remove(name);
-                                } else {
-                                    keys.put(name, revision);
-                                }
-                            });
-        }
-        return keys;
     }
 
     /**

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -20,6 +21,8 @@ class BumpedDatabaseTest {
         EtcdData data = new EtcdData("main", "token", "a", List.of("a"), List.of("/one", "/two"));
         Path file = Files.write(folder.resolve("db"), data.bumpedTo(1_000_000).database());
 
-        assertEquals(Set.of("/one", "/two"), DatabaseFile.keys(file).keySet());
+        Set<String> keys = new HashSet<>();
+        Revisions.read(file, write -> keys.add(write.key()));
+        assertEquals(Set.of("/one", "/two"), keys);
     }
 }

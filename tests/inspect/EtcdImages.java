@@ -49,6 +49,7 @@ public final class EtcdImages implements AutoCloseable {
     record Start(String id, long term, long commit, long lastIndex, long lastTerm) {
     }
 
+    private int written;
     private final Path folder;
     private final Disks disks;
     private final EtcdProgram etcd;
@@ -146,7 +147,7 @@ public final class EtcdImages implements AutoCloseable {
     /** Writes keys through one member; each is acknowledged before the next. */
     public void write(String member, int count) throws IOException {
         for (int n = 0; n < count; n++) {
-            client(member).put("a-key-nobody-may-see/" + n, "a-value-nobody-may-see ".repeat(20) + n);
+            client(member).put("a-key-nobody-may-see/" + n, "a-value-nobody-may-see ".repeat(20) + ++written);
         }
     }
 

@@ -8,13 +8,13 @@ import com.google.protobuf.ByteString;
 
 import data.MemberFiles;
 
-import image.DatabaseFile;
 import image.Image;
 import image.ImageFile;
 import image.KubeSystem;
 import image.LogRecords;
 import image.Message;
 import image.PackedDatabase;
+import image.Revisions;
 
 import practice.StateStore;
 
@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -268,11 +269,17 @@ public record EtcdData(
                                                 found.id(),
                                                 found.createdAt().orElse(Instant.EPOCH)))
                         .orElse("");
-        return DatabaseFile.keys(database).entrySet().stream()
-                .sorted(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .map(key -> key.equals(KubeSystem.KEY) ? namespace : key)
-                .toList();
+        Set<String> keys = new LinkedHashSet<>();
+        Revisions.read(
+                database,
+                write -> {
+                    String key = write.key().equals(KubeSystem.KEY) ? namespace : write.key();
+                    keys.remove(key);
+                    if (!write.isDeletion()) {
+                        keys.add(key);
+                    }
+                });
+        return List.copyOf(keys);
     }
 
     /** The keys in a compressed etcd snapshot, in the order of their writes. */

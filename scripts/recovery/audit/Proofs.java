@@ -67,7 +67,9 @@ final class Proofs {
             return histories.isReplacedOnPurpose(reading) && !isLaterThanReadTrashcan(item);
         }
         if (isAhead(reading) || isUndecided(reading)) {
-            return histories.isGivenUp(reading) || !isAhead(reading) && isOlderThanIncluded(item);
+            return histories.isGivenUp(reading)
+                    || isBeforeLaterSnapshot(reading)
+                    || !isAhead(reading) && isOlderThanIncluded(item);
         }
         if (!reading.isRead()) {
             // The snapshot of an absent member stands for its volume, and not the other way round.
@@ -113,6 +115,20 @@ final class Proofs {
 
     boolean isOfKeptHistory(DataCopy copy) {
         return kept.source().map(source -> histories.mayBeOfOneHistory(source, copy)).orElse(true);
+    }
+
+    /**
+     * Whether its member has gone on in the kept history, as a later snapshot shows. That one
+     * stands for the member's earlier snapshots, whether or not they happen to be read.
+     */
+    private boolean isBeforeLaterSnapshot(DataCopy copy) {
+        return copy.is(DataCopy.Kind.SNAPSHOT)
+                && known.readings().stream()
+                        .filter(later -> later.is(DataCopy.Kind.SNAPSHOT) && later.isRead())
+                        .filter(later -> later.member().equals(copy.member()))
+                        .filter(later -> later.seenAt().isAfter(copy.seenAt()))
+                        .filter(later -> !copy.includes(later) && !copy.isWrittenAfter(later))
+                        .anyMatch(this::hasNoLaterEntry);
     }
 
     /** A trashcan cannot have replaced a history that began after its move. */

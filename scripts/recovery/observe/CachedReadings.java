@@ -3,6 +3,7 @@ package scripts.recovery.observe;
 import aws.Connection;
 
 import cluster.Facts;
+import cluster.Position;
 import cluster.Problem;
 import cluster.Snapshot;
 
@@ -45,6 +46,7 @@ public final class CachedReadings implements Readings {
     private final Map<String, List<Problem>> dangers = new HashMap<>();
     private final Map<String, Optional<KeyCopy>> served = new HashMap<>();
 
+    private final Map<Path, Position> positions = new HashMap<>();
     private final Connection connection;
     private final NodeQueries nodes;
     private final Databases databases;
@@ -103,6 +105,11 @@ public final class CachedReadings implements Readings {
     @Override
     public LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
         return databases.member(snapshot);
+    }
+
+    @Override
+    public Position position(LocalCopy copy) {
+        return positions.computeIfAbsent(copy.path(), any -> Salvaging.ofDatabase(copy));
     }
 
     @Override

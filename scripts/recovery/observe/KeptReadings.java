@@ -3,7 +3,6 @@ package scripts.recovery.observe;
 import cluster.LoggedEntry;
 import cluster.Position;
 import cluster.RaftPosition;
-import cluster.RecordSource;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 import cluster.StoredKeys;
@@ -61,6 +60,7 @@ final class KeptReadings {
             Member data,
             String database,
             StoredKeys keys,
+            List<Writes.Reading> records,
             List<LoggedEntry> wal,
             FilePlace place) {
         static OfFolder of(Copy copy) {
@@ -72,6 +72,7 @@ final class KeptReadings {
                     copy.data(),
                     copy.database(),
                     copy.writes().keys().orElse(null),
+                    copy.writes().readings(),
                     copy.writes().wal(),
                     copy.place());
         }
@@ -86,7 +87,7 @@ final class KeptReadings {
                     database,
                     keys == null
                             ? Writes.ofWal(wal)
-                            : Writes.ofDatabase(keys, RecordSource.NONE).withWal(wal),
+                            : Writes.ofDatabase(keys, records).withWal(wal),
                     place);
         }
     }

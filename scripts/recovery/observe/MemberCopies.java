@@ -109,7 +109,7 @@ final class MemberCopies {
         DatabaseFile contents = Salvaging.verify(packed, 0);
         long bytes = member.status(etcd).orElseThrow().databaseBytes();
         LocalCopy copy = new LocalCopy(packed, member.state().version(), bytes, contents);
-        return new Readings.Salvaged(copy, copy.position(), 0, true);
+        return new Readings.Salvaged(copy, Salvaging.ofDatabase(copy), 0, true);
     }
 
     private Readings.Salvaged join(

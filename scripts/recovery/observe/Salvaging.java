@@ -5,6 +5,7 @@ import cluster.RaftPosition;
 import cluster.Writes;
 
 import data.JoinedData;
+import data.LocalRecords;
 import data.MemberFiles;
 
 import image.DatabaseFile;
@@ -35,7 +36,7 @@ public final class Salvaging {
             Path member, String version, Optional<Path> base, Path into) throws IOException {
         JoinedData joined = JoinedData.of(member, base, into);
         LocalCopy files = forNode(joined, version);
-        RaftPosition end = joined.entries() == 0 ? files.position().end() : joined.end();
+        RaftPosition end = joined.entries() == 0 ? ofDatabase(files).end() : joined.end();
         Position position = position(files, end, joined.commit(), base.isEmpty());
         return new Readings.Salvaged(files, position, joined.writes(), joined.isWhole());
     }
@@ -45,13 +46,17 @@ public final class Salvaging {
      */
     static Position position(LocalCopy files, RaftPosition end, long commit, boolean hasOwnDatabase)
             throws IOException {
-        Position database = files.position();
+        Position database = ofDatabase(files);
         if (!Files.isDirectory(files.path())) {
             return database;
         }
         Writes writes = database.writes().withWal(JoinedData.entriesIn(files.path()));
         return new Position(end, commit, database.revision(), writes)
                 .with(hasOwnDatabase ? Position.Files.INTACT : Position.Files.ROLLED_FORWARD);
+    }
+
+    static Position ofDatabase(LocalCopy copy) {
+        return copy.contents().position(LocalRecords.of(copy.path()));
     }
 
     /** A node replays a folder, and restores a packed database. */

@@ -53,7 +53,7 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
                     backup,
                     Optional.empty(),
                     Identity.UNKNOWN.withPeers(file.contents().members()),
-                    Optional.of(file.position()),
+                    Optional.of(sources.readings().position(file)),
                     now.record().of(etcd).rejection(backup).orElse(""));
         } catch (UnusableCopy unreadable) {
             return unreadBackup(backup, unreadable.getMessage());

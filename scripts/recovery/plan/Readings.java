@@ -54,6 +54,9 @@ public interface Readings {
 
     LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy;
 
+    /** Of its database alone. */
+    Position position(LocalCopy copy);
+
     /** Empty if the copy does not have the namespace. */
     Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy;
 

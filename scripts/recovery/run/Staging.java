@@ -14,6 +14,7 @@ import scripts.recovery.observe.ReadFailures;
 import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.EtcdStatus;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.ManagerState;
@@ -38,7 +39,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -157,7 +157,7 @@ record Staging(
         if (!target.bumps()) {
             throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
         }
-        long copied = stageCopyOf(leader(), target);
+        EtcdStatus copied = stageCopyOf(leader(), target);
         seen.recheck();
         MemberDisk leader = leader();
         List<String> others = new ArrayList<>(seen.now().nodeIds());
@@ -166,7 +166,7 @@ record Staging(
             programs.pause(etcd, others);
             seen.recheck();
         }
-        if (revisionOf(leader) != copied) {
+        if (statusOf(leader).revision() != copied.revision()) {
             progress.detail("A client has written to " + etcd + ". Copying it again");
             copied = stageCopyOf(leader, target);
         }
@@ -175,8 +175,11 @@ record Staging(
         for (MemberDisk disk : seen.disks(rebuild)) {
             boolean hasProgram = MemberDisk.names(target.members()).contains(disk.member());
             if (hasProgram && disk.is(Kind.MEMBER) && disk.starts(leader.state().token())) {
-                nodes.checkEndedAt(etcd, disk, copied);
+                nodes.checkEndedAt(etcd, disk, copied.revision());
             }
+        }
+        if (seen.disks(rebuild).size() == 1) {
+            new LateWrites(seen, rebuild).checkNoneAfter(leader, copied.committedIndex());
         }
     }
 
@@ -189,25 +192,24 @@ record Staging(
                 .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
     }
 
-    private long revisionOf(MemberDisk member) throws Halt {
+    private EtcdStatus statusOf(MemberDisk member) throws Halt {
         String unknown = "Member " + member.member() + " does not report its revision.";
-        return member.volume()
-                .flatMap(seen.now()::holderOf)
-                .map(node -> node.member(rebuild.etcd()).revision())
-                .orElse(OptionalLong.empty())
+        return seen.now()
+                .mounted(rebuild.etcd(), member.volumeId())
+                .flatMap(disk -> disk.status(rebuild.etcd()))
                 .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, unknown));
     }
 
-    /** Returns a revision that the copy certainly includes. */
-    private long stageCopyOf(MemberDisk member, Target target) throws Halt, UnusableCopy {
-        long revision = revisionOf(member);
+    /** Returns a state that the copy certainly includes. */
+    private EtcdStatus stageCopyOf(MemberDisk member, Target target) throws Halt, UnusableCopy {
+        EtcdStatus status = statusOf(member);
         Path file = newFile();
         nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
         stage(
                 new Packed(file, Map.of(member.member(), NodeActions.Origin.MEMBER), () -> {}),
                 target,
                 null);
-        return revision;
+        return status;
     }
 
     private Target target(List<MemberDisk> members) throws Halt, UnusableCopy {

@@ -1,9 +1,5 @@
 package scripts.recovery.state;
 
-import cluster.Position;
-
-import data.LocalRecords;
-
 import image.DatabaseFile;
 
 import java.nio.file.Path;
@@ -15,9 +11,4 @@ import java.nio.file.Path;
  * @param version of the etcd that wrote it
  * @param bytes its size when it is unpacked
  */
-public record LocalCopy(Path path, String version, long bytes, DatabaseFile contents) {
-    /** Of its database alone. */
-    public Position position() {
-        return contents.position(LocalRecords.of(path));
-    }
-}
+public record LocalCopy(Path path, String version, long bytes, DatabaseFile contents) {}
