@@ -74,10 +74,10 @@ import java.util.Optional;
             "No data is changed without --yes or a confirmation on a terminal.",
             "On a healthy cluster, it checks whether a recovery from this machine would work.",
             "",
-            "EXPERIMENTAL: after a restore, a move or a replacement by hand, it can choose older "
-                    + "data. It deletes none: the present data stays on its volume, or is "
-                    + "snapshotted first. Before you type yes, check that the copy marked \"used\" "
-                    + "has the highest revision, and read each warning that names another copy."
+            "EXPERIMENTAL: it has run only against a simulated AWS. Of two histories it keeps the "
+                    + "one that was written last, even if an accident began it. It deletes no "
+                    + "data. Before you type yes, check the account, the last write of the kept "
+                    + "copy, and each copy with other writes."
         },
         exitCodeList = {
             "0:the plan was shown, the recovery was finished or aborted, or the cluster is "

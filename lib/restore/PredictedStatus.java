@@ -63,13 +63,29 @@ final class PredictedStatus {
                     boolean isNew = !known.contains(claim.volume().id());
                     boolean isWorse =
                             previous.isPresent() && previous.get().counted() && !member.counted();
-                    if (isNew || isWorse) {
+                    if (isNew || isWorse && !isOnlyShownBlank(etcd, claim)) {
                         refusals.addAll(dataProblems(etcd, claim));
                     }
                 }
             }
         }
         return refusals;
+    }
+
+    /** New empty volumes leave no quorum that can have filled this one. Its data is the same. */
+    private boolean isOnlyShownBlank(EtcdCluster etcd, Claim claim) {
+        Set<String> known = new HashSet<>();
+        before.get(etcd.etcd()).claims().forEach(each -> known.add(each.volume().id()));
+        List<Volume> added =
+                etcd.claims().stream()
+                        .map(Claim::volume)
+                        .filter(volume -> !known.contains(volume.id()))
+                        .toList();
+        return !added.isEmpty()
+                && added.stream().allMatch(OwnTags::isMadeEmpty)
+                && claim.reasons().stream()
+                        .filter(reason -> reason.code().data() != Data.SOUND)
+                        .allMatch(reason -> reason.code() == Reason.Code.BLANK_SUSPECT);
     }
 
     /**

@@ -8,8 +8,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import node.EtcdClient;
 
+import support.KubernetesValues;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -25,11 +29,13 @@ import java.util.TreeMap;
  */
 final class Clients {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Instant BEGUN = Instant.parse("2026-02-01T00:00:00Z");
 
     private final List<Map<String, String>> states = new ArrayList<>(List.of(Map.of()));
     private final Map<String, Long> revisions = new HashMap<>();
     private final Random random = new Random(1);
     private long revision;
+    private int leases;
 
     /** The number of the latest state. */
     int written() {
@@ -47,11 +53,13 @@ final class Clients {
                 .path("kvs")
                 .forEach(
                         pair -> served.put(decoded(pair.path("key")), decoded(pair.path("value"))));
+        served.keySet().removeIf(key -> key.startsWith(KubernetesValues.LEASE));
         return states.lastIndexOf(served);
     }
 
     /** Conditional creates, updates and deletes, with leases that end, and compactions. */
     void write(EtcdClient etcd, int count) throws IOException {
+        renewLease(etcd);
         String lease = grant(etcd);
         for (int n = 1; n <= count; n++) {
             String pod = "/registry/pods/" + random.nextInt(60);
@@ -69,6 +77,17 @@ final class Clients {
                 change(etcd, pod, Optional.of(value()), "0");
             }
         }
+    }
+
+    /** A new node's Lease, an hour after the last one. It gives the data a time. */
+    void renewLease(EtcdClient etcd) throws IOException {
+        Instant at = BEGUN.plus(Duration.ofHours(++leases));
+        String value = KubernetesValues.lease(at).toString(StandardCharsets.ISO_8859_1);
+        etcd.ask(
+                "/v3/kv/put",
+                JSON.createObjectNode()
+                        .put("key", encoded(KubernetesValues.LEASE + leases))
+                        .put("value", encoded(value)));
     }
 
     private String value() {

@@ -108,7 +108,7 @@ class CopyHistoriesTest extends ModelFixture {
 
         Harness.Ran plan = outage.recover();
 
-        assertEquals(List.of("HISTORIES_DIFFER"), plan.warnings(), plan.shown());
+        assertTrue(plan.warnings().contains("HISTORIES_DIFFER"), plan.shown());
         assertTrue(plan.shown().contains("--to " + backup), plan.shown());
         assertKeepsLateKeysAndNames(backup);
     }

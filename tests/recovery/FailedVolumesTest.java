@@ -246,7 +246,7 @@ class FailedVolumesTest extends ModelFixture {
         assertEquals(
                 1, Collections.frequency(ran.texts("steps", "action"), "save_failed"), ran.err());
         assertTrue(
-                ran.err().matches("(?s).*API is back.*Still to do: add.*Ctrl-C is safe.*"),
+                ran.err().matches("(?s).*API is back.*Still to do: take.*Ctrl-C is safe.*"),
                 ran.err());
     }
 

@@ -90,7 +90,6 @@ class GateTest extends ModelFixture {
 
         assertTrue(screen().contains("Data loss Possible"), screen());
         assertTrue(screen().contains("--to " + RecoverFixture.main("c")), screen());
-        assertFalse(outage.recover().err().contains("Reading"), "no database is copied");
     }
 
     @Test

@@ -230,6 +230,10 @@ record GridCell(
         return new GridCell(members, other, fault, events, operator, snapshots, earlier);
     }
 
+    GridCell with(Earlier other) {
+        return new GridCell(members, past, fault, events, operator, snapshots, other);
+    }
+
     /** The reverse of {@link #toString}. The labels are optional. */
     static GridCell parse(String name) {
         String[] words = name.replaceAll("\\w+=", "").toUpperCase(Locale.ROOT).split(" ");

@@ -41,7 +41,7 @@ final class Ledger {
     /** Writes if a quorum accepts it, and notes what each serving member then has. */
     void write() throws Exception {
         for (LocalMember member : etcd.serving().stream().limit(1).toList()) {
-            boolean isAccepted = true;
+            boolean isAccepted = renewLease(member);
             for (int left = 3; left > 0 && isAccepted; left--) {
                 isAccepted = put(member);
             }
@@ -49,6 +49,15 @@ final class Ledger {
         for (LocalMember member : etcd.serving()) {
             member.client.commit();
             held.put(member.name, servedBy(member));
+        }
+    }
+
+    private boolean renewLease(LocalMember member) {
+        try {
+            past.renewLease(member.client);
+            return true;
+        } catch (IOException refused) {
+            return false;
         }
     }
 

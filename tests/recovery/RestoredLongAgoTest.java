@@ -22,10 +22,7 @@ import java.util.TreeSet;
 /** A restore or a bump that is long past changes neither the plan nor its warnings. */
 class RestoredLongAgoTest {
     private static final List<GridCell.Past> RESTORES =
-            List.of(
-                    GridCell.Past.RESTORE_BACKUP,
-                    GridCell.Past.GO_BACK,
-                    GridCell.Past.RESTORED_BY_HAND);
+            List.of(GridCell.Past.RESTORE_BACKUP, GridCell.Past.RESTORED_BY_HAND);
 
     @TempDir Path folder;
 
@@ -61,6 +58,10 @@ class RestoredLongAgoTest {
         for (GridCell.Past past : RESTORES) {
             assertEquals(expected, planOf(cell.after(past)), cell.after(past).toString());
         }
+        // A go-back leaves snapshot sets, so the other cluster needs some too.
+        GridCell withSets = cell.with(GridCell.Earlier.OURS);
+        GridCell wentBack = withSets.after(GridCell.Past.GO_BACK);
+        assertEquals(planOf(withSets), planOf(wentBack), wentBack.toString());
     }
 
     private Map<String, Object> planOf(GridCell cell) throws IOException {

@@ -44,12 +44,13 @@ record Warnings(Inventory inventory, Kept kept) {
 
     private ListedCopy ahead(DataCopy copy, ProblemCode code, String finding) {
         String summary = ("The " + copy.description() + finding).strip();
-        boolean isDamaged =
-                copy.origin() == Rebuild.Origin.MEMBER_FILES
+        boolean isIntactHistory = code == ProblemCode.HISTORIES_DIFFER && copy.isRead();
+        boolean isUnsaved =
+                copy.origin() == Rebuild.Origin.MEMBER_FILES && !isIntactHistory
                         || copy.is(DataCopy.Kind.SNAPSHOT) && !copy.isRead();
         String resource = code == ProblemCode.BACKUP_NEWER ? etcd() : copy.name();
         Problem warning =
-                isDamaged
+                isUnsaved
                         ? Problem.warning(ProblemCode.WRITES_NOT_SAVED, resource, summary)
                         : Problem.warning(code, resource, summary, howToChoose(copy));
         return ListedCopy.of(etcd(), copy.name(), ListedCopy.Standing.AHEAD, warning);

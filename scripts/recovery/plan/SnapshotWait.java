@@ -28,7 +28,7 @@ record SnapshotWait(RecoveryPlan plan, History history) {
     List<PlannedStep> steps() {
         List<ListedCopy> awaited = plan.copies().awaited();
         boolean mayEndRefusal =
-                plan.strategy().choices().stream().anyMatch(Choice::lacksCopy)
+                plan.strategy().selections().stream().anyMatch(found -> found.used().isEmpty())
                         && plan.failedVolumes().stream()
                                 .allMatch(each -> each.blockedNode().isEmpty());
         if (awaited.isEmpty() || !plan.hasWork() && !mayEndRefusal) {

@@ -396,7 +396,7 @@ public record Advice(
     }
 
     private void suggestCopies() {
-        report.next(read("restore-troubleshooting.md", "Copies of several etcd clusters"));
+        report.next(read("restore-troubleshooting.md", "Copies of several histories"));
         for (Selection selection : run.plan().strategy().selections()) {
             for (DataCopy copy : selection.ranking().choices()) {
                 offer(

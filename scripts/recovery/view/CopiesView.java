@@ -81,6 +81,9 @@ record CopiesView(RecoveryPlan plan) {
 
     private static String remark(DataCopy copy, Selection selection) {
         Ranking ranking = selection.ranking();
+        if (selection.used().isEmpty() && ranking.choices().contains(copy)) {
+            return "last write " + copy.lastWriteAt().map(Report::second).orElse("unknown");
+        }
         if (ranking.isUsable(copy) || !ranking.isCurrent(copy) && selection.used().isEmpty()) {
             return "";
         }
