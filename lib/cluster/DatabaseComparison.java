@@ -16,7 +16,7 @@ final class DatabaseComparison {
     private static final int CHECKED = 32;
 
     /** How far back a write is searched whose revision is unknown. */
-    private static final int SEARCHED = 10_000;
+    private static final int SEARCHED = 2000;
 
     private final Position own;
     private final Position other;
@@ -73,7 +73,7 @@ final class DatabaseComparison {
         Map<Write, Long> indexes = ShownWrites.indexesOf(pending);
         for (StoredWrite anchor : records) {
             long index = indexes.getOrDefault(anchor.write(), 0L);
-            if (anchor.isUnique() && index > 0) {
+            if (anchor.isUnique() && index > 0 && index <= own.index()) {
                 ShownWrites shown =
                         shownWith(records.stream().filter(it -> it.revision() > anchor.revision()));
                 List<LoggedEntry> later = other.writes().wal(index, Long.MAX_VALUE);
@@ -137,7 +137,12 @@ final class DatabaseComparison {
             return CopyOrder.INCLUDES;
         }
         // etcd saves a member's database every 100 ms, so its WAL is only a moment ahead.
-        return anchor.isPresent() && (showsWal || other.hasOwnDatabase()) && continues(theirs)
+        boolean isCovered = showsWal || other.hasOwnDatabase();
+        // Events expire within an hour, and leave no record that could be an anchor.
+        boolean hasExpired =
+                near.stream().noneMatch(DatabaseComparison::isAnchor)
+                        && CopyOrder.isWrittenLater(own, other);
+        return (anchor.isPresent() || hasExpired) && isCovered && continues(theirs)
                 ? CopyOrder.PROBABLY
                 : CopyOrder.CANNOT_TELL;
     }
@@ -226,9 +231,11 @@ final class DatabaseComparison {
                 || has(near, record);
     }
 
-    /** An entry adds at most one revision. A bump breaks that, and a snapshot restore usually. */
+    /** An entry adds at most one revision, and time does not run back. Most restores break that. */
     private boolean continues(StoredKeys theirs) {
         long revisions = keys.revision() - theirs.revision();
-        return revisions >= 0 && revisions <= keys.applied() - theirs.applied();
+        return revisions >= 0
+                && revisions <= keys.applied() - theirs.applied()
+                && !CopyOrder.isWrittenLater(other, own);
     }
 }

@@ -3,6 +3,7 @@ package cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -59,10 +60,13 @@ record WalComparison(Position own, Position other) {
 
     private Optional<CopyOrder> byRecords(List<LoggedEntry> wal) throws Writes.Unreadable {
         Map<Write, Long> indexes = ShownWrites.indexesOf(wal);
+        // Outside Kubernetes, a key can be created again later with the same bytes.
+        Predicate<Long> isInDatabase = index -> index > 0 && index <= other.writes().applied();
         List<StoredWrite> tail = other.writes().tail();
         List<StoredWrite> shared =
                 tail.stream()
-                        .filter(it -> it.isUnique() && indexes.getOrDefault(it.write(), 0L) > 0)
+                        .filter(StoredWrite::isUnique)
+                        .filter(it -> isInDatabase.test(indexes.getOrDefault(it.write(), 0L)))
                         .toList();
         if (shared.isEmpty()) {
             return Optional.empty();

@@ -175,7 +175,14 @@ public final class Writes {
         } catch (Unreadable unknown) {
             return Optional.empty();
         }
-        last.removeIf(each -> each.time == 0);
+        // Without a Lease, an object's time can be from long before the undated writes after it.
+        boolean hasLease = last.stream().anyMatch(it -> it.time > 0 && it.write.isHeartbeat());
+        boolean endsUndated =
+                last.stream()
+                        .filter(each -> !each.write.isHeartbeat() && !each.write.isDeletion())
+                        .limit(1)
+                        .anyMatch(each -> each.time == 0);
+        last.removeIf(each -> each.time == 0 || !hasLease && endsUndated);
         return Stream.concat(
                         last.stream().filter(each -> each.write.isHeartbeat()).limit(1),
                         last.stream().filter(each -> !each.write.isHeartbeat()))

@@ -24,7 +24,7 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
     /**
      * @param omissions what other copies may have in addition
      * @param backups those of the same cluster in S3
-     * @param rivals the copies that it is neither known to include, nor to be written after
+     * @param rivals the other copies that no better one includes or was written after
      */
     record Chosen(
             FoundCopy copy,
@@ -85,10 +85,20 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
                         .toList();
         List<FoundCopy> others = new ArrayList<>(volumes);
         others.addAll(backups);
-        List<FoundCopy> rivals =
+        List<FoundCopy> usable =
                 volumes.stream()
                         .filter(other -> other.isOfSameCluster(copy) && other.copy().hasDatabase())
-                        .filter(other -> !copy.includes(other) && !copy.isPreferredTo(other))
+                        .toList();
+        List<FoundCopy> rivals =
+                usable.stream()
+                        .skip(1)
+                        .filter(
+                                other ->
+                                        usable.subList(0, usable.indexOf(other)).stream()
+                                                .noneMatch(
+                                                        it ->
+                                                                it.includes(other)
+                                                                        || it.isPreferredTo(other)))
                         .toList();
         return new Chosen(copy, Omission.besides(copy, others, list.unread()), backups, rivals);
     }

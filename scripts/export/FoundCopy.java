@@ -6,7 +6,6 @@ import data.FileName;
 
 import image.Copy;
 import image.Inspected;
-import image.Member;
 
 import report.Report;
 
@@ -154,12 +153,6 @@ public record FoundCopy(Inspected in, Copy copy, String etcd, String cluster) {
     /** Whether the cluster had one of these members, which are named by their ids. */
     boolean hasAnyOf(List<String> members) {
         return copy.data().peers().stream().anyMatch(peer -> members.contains(peer.id()));
-    }
-
-    /** A backup does not record the id of its cluster. */
-    boolean sharesMemberWith(FoundCopy other) {
-        return (isBackup() || other.isBackup())
-                && hasAnyOf(other.copy.data().peers().stream().map(Member.Peer::id).toList());
     }
 
     /** How many voters the cluster had. */

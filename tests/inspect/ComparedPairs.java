@@ -78,6 +78,7 @@ final class ComparedPairs {
                 those(
                         pair ->
                                 pair.isFalseAlarm()
+                                        && pair.isOfOneHistory()
                                         && pair.other.position().writes().wal().isEmpty()));
         assertEquals(
                 List.of(),

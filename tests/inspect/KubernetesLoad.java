@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -22,7 +23,7 @@ import java.util.Set;
  */
 final class KubernetesLoad {
     private static final String OBJECTS = "/registry/configmaps/shop/";
-    private static final String MASTER_LEASE = "/registry/masterleases/10.0.0.1";
+    private static final String MASTER_LEASES = "/registry/masterleases/10.0.0.";
 
     /**
      * What a copy has that is taken now.
@@ -41,6 +42,7 @@ final class KubernetesLoad {
     private Instant now = Instant.parse("2026-02-04T09:00:00Z");
     private Instant lastWriteAt = now;
     private int count;
+    private int address;
 
     KubernetesLoad(PlainCluster cluster, long seed) {
         this.cluster = cluster;
@@ -59,15 +61,21 @@ final class KubernetesLoad {
         now = now.plusSeconds(300);
     }
 
-    /** It deletes its master lease, and creates it again. */
+    /** The old master lease ends. The new one has another key if the node was replaced. */
     void startApiServer() throws IOException {
-        if (revisions.containsKey(MASTER_LEASE)) {
-            change(MASTER_LEASE, null);
+        for (String key : List.copyOf(revisions.keySet())) {
+            if (key.startsWith(MASTER_LEASES)) {
+                change(key, null);
+            }
         }
+        address += random.nextInt(2);
         renewMasterLease();
     }
 
-    /** Most writes are heartbeats. Names are used again, and some transactions conflict. */
+    /**
+     * Most writes are heartbeats. Some objects change all the time and use their names again, and
+     * others stay as they were created. Some transactions conflict.
+     */
     void run(int seconds) throws IOException {
         for (int second = 0; second < seconds; second++) {
             now = now.plusSeconds(1).plusNanos(1000);
@@ -79,7 +87,8 @@ final class KubernetesLoad {
             } else if (dice < 4 && revisions.containsKey(key)) {
                 change(key, null);
             } else if (dice < 9) {
-                change(key, KubernetesValues.object("uid-" + count, now, "data"));
+                String name = dice < 7 ? key : OBJECTS + "lasting-" + count;
+                change(name, KubernetesValues.object("uid-" + count, now, "data"));
             } else if (dice == 9) {
                 transact(key, Long.MAX_VALUE, KubernetesValues.object("late-" + second, now, ""));
             }
@@ -87,7 +96,7 @@ final class KubernetesLoad {
     }
 
     private void renewMasterLease() throws IOException {
-        change(MASTER_LEASE, ByteString.copyFromUtf8("10.0.0.1"));
+        change(MASTER_LEASES + address, ByteString.copyFromUtf8("10.0.0." + address));
     }
 
     /** Up to a few writes ago, or up to now. */

@@ -125,6 +125,31 @@ class CopyHistoriesTest extends ModelFixture {
         assertKeepsLateKeysAndNames(snapshotOfB());
     }
 
+    @Test
+    void a_later_snapshot_of_a_former_volume_does_not_hide_the_snapshot_with_later_writes() {
+        start("NO_VOLUME", "NEWER", "MISSING");
+        List<String> keys = List.of("/k/1", "/k/late", EtcdData.lease(ModelOutage.timeOf(3)));
+        World.Snapshot own =
+                outage.account.cloud().snapshots().stream()
+                        .filter(snapshot -> snapshot.volumeId().equals(RecoverFixture.main("a")))
+                        .findFirst()
+                        .orElseThrow();
+        outage.volumes.disk(own.id()).change(data -> data.with(keys));
+        World.Volume former =
+                RecoverFixture.THREE
+                        .volume(RecoverFixture.main("a"))
+                        .id(Worlds.id("vol", "former"));
+        World.Snapshot later =
+                World.Snapshot.of(Worlds.id("snap", "later"), former, ModelOutage.timeOf(9))
+                        .tags(own.tags())
+                        .tag("etcd-ops/set", "later")
+                        .tag("etcd-ops/source-volume", former.id());
+        outage.volumes.put(later.id(), outage.data("main", "a", 0).with(OLD_KEYS));
+        outage.account.cloud().put(later);
+
+        assertKeepsLateKeysAndNames(later.id());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void without_clearly_different_times_the_operator_chooses_the_history(int secondsApart) {

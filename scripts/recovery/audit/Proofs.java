@@ -217,6 +217,7 @@ final class Proofs {
         return kept.source().equals(Optional.of(later))
                 && isComparable
                 && !isNewVolume
+                && !later.mayBeIdleAt(item.time())
                 && later.seenAt().minus(Content.ONE_SET).isAfter(item.time());
     }
 

@@ -70,20 +70,20 @@ public final class Ranking {
     }
 
     /**
-     * The best copy, and those that it is neither known to include nor to be written after. A copy
-     * that a survivor includes never wins, and the survivors elect their own leader.
+     * The best copy, and those that no better one includes or was written after. A copy that a
+     * survivor includes never wins, and the survivors elect their own leader.
      */
     private List<DataCopy> leading() {
         List<DataCopy> usable = new ArrayList<>(current);
         usable.removeIf(copy -> !isUsable(copy));
         usable.removeIf(copy -> !copy.is(Kind.MEMBER) && isInSurvivor(copy));
-        List<DataCopy> leading = new ArrayList<>();
-        for (DataCopy copy : newestFirst(usable)) {
-            if (leading.stream().noneMatch(better -> outranks(better, copy))) {
-                leading.add(copy);
-            }
-        }
-        return leading;
+        List<DataCopy> ordered = newestFirst(usable);
+        return ordered.stream()
+                .filter(
+                        copy ->
+                                ordered.subList(0, ordered.indexOf(copy)).stream()
+                                        .noneMatch(better -> outranks(better, copy)))
+                .toList();
     }
 
     private static boolean outranks(DataCopy one, DataCopy other) {

@@ -66,7 +66,10 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         int wanted = disk.is(MemberDisk.Kind.DAMAGED) ? SNAPSHOTS_OF_DAMAGED : 1;
         for (Snapshot snapshot : snapshots) {
             // A later snapshot of a failed volume can lack what an fsck has removed.
-            boolean isWanted = wanted > 0 || now.record().of(etcd).isOfFailedVolume(snapshot);
+            boolean isWanted =
+                    wanted > 0
+                            || now.record().of(etcd).isOfFailedVolume(snapshot)
+                            || mayHaveLaterWrites(snapshot, copies);
             // One snapshot of a rolled-back volume is compared, but it must not hide earlier ones.
             boolean isRepeated =
                     new RolledBackData(now.facts()).isIn(snapshot)
@@ -84,6 +87,19 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
             wanted -= copy.isRead() && !copy.isRolledBack() ? 1 : 0;
         }
         return copies;
+    }
+
+    /** For an earlier snapshot of another volume of the same member. */
+    private boolean mayHaveLaterWrites(Snapshot snapshot, List<DataCopy> later) {
+        String volume = SnapshotRecord.sourceVolume(snapshot);
+        return later.stream()
+                .filter(DataCopy::isRead)
+                .allMatch(
+                        copy ->
+                                !volume.equals(
+                                                SnapshotRecord.sourceVolume(
+                                                        now.facts().snapshots().get(copy.name())))
+                                        && copy.mayBeIdleAt(snapshot.startAt()));
     }
 
     private static boolean isWorthRanking(DataCopy copy, Snapshot snapshot, List<DataCopy> later) {

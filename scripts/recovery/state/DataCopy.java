@@ -6,6 +6,7 @@ import cluster.Position;
 import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 
 import restore.RolledBackData;
@@ -148,6 +149,16 @@ public record DataCopy(
     /** Empty if its data does not show it. */
     public Optional<Instant> lastWriteAt() {
         return position.flatMap(Position::lastWriteAt);
+    }
+
+    /**
+     * Whether its member may have written to another volume at this time. A volume can be
+     * snapshotted long after its last write.
+     */
+    public boolean mayBeIdleAt(Instant time) {
+        return lastWriteAt()
+                .map(time::isAfter)
+                .orElse(volume.map(Trace::of).filter(Trace::isRetired).isPresent());
     }
 
     /** False if a time is unknown, or both are within seconds. */
