@@ -45,7 +45,7 @@ class ProvedByDataTest {
             incident.mustServe(List.of("etcd-events-a", "etcd-events-b", "etcd-events-c"));
             incident.mustServe(Incident.MAIN);
             Harness tool = new Harness(incident.cluster.cloud().endpoint());
-            Harness.Ran unread = tool.verify("--inspect").mustEnd("healthy", 0);
+            Harness.Ran unread = tool.verify("--inspect").mustEnd("unknown", 22);
             assertEquals(6, unread.etcd("main").get("cannot_prove").size());
             assertEquals(6, count(unread, "DATA_UNREAD"), unread.shown());
 

@@ -71,6 +71,7 @@ record VolumeFunctions(
                     return refuse("the data is not staged");
                 }
                 disk.switchTo(parseState(call.argument(2)));
+                disk.stateFile = Optional.empty();
             }
             case "revert_member" -> disk.revert(call.argument(1));
             case "write_first_state" -> {

@@ -13,6 +13,7 @@ import support.Harness;
 import support.TruthTable;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,6 +29,17 @@ class UndoInTurnTest extends RebuildFixture {
         volumes.forEach(id -> account.ec2().detachVolume(request -> request.volumeId(id)));
     }
 
+    /** They are newer than the snapshot set, so they would be restored instead. */
+    private void damageBackupsOfEvents() {
+        for (String key : account.cloud().objects().keySet()) {
+            if (key.contains("/events/") && key.endsWith("etcd.backup.gz")) {
+
+                account.cloud()
+                        .put(new World.StoredObject("my-kops-state", key, "", Instant.now()));
+            }
+        }
+    }
+
     @Test
     void the_rollback_that_an_abort_names() {
         startWithOnlyASnapshotSet();
@@ -39,7 +51,8 @@ class UndoInTurnTest extends RebuildFixture {
                 .forEach(snapshot -> account.cloud().deleteSnapshot(Worlds.REGION, snapshot.id()));
         detach(events());
         account.deleteVolumes(events());
-        killAfter("start_quorum", "--yes");
+        damageBackupsOfEvents();
+        killAfter("start_quorum", confirming());
 
         Harness.Ran refused = recover("--abort", "--yes").mustEnd("refused", 20);
 

@@ -16,7 +16,9 @@ public final class RecoveryRules {
 
     /** The run has lost AWS or its lock, so it may change nothing more. */
     static final Pattern CUT_OFF =
-            Pattern.compile("The recovery is unfinished|has taken over|record of another recovery");
+            Pattern.compile(
+                    "The recovery is unfinished|has taken over|record of another recovery"
+                            + "|your AWS credentials have expired");
 
     /** For real nodes, with the shell functions loaded. {@link #factsOf} reads its output. */
     public static final String ASK_NODES =

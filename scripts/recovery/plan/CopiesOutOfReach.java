@@ -118,9 +118,22 @@ record CopiesOutOfReach(Observation now, Choice choice) {
             }
         }
         for (MemberDisk disk : now.disks(etcd())) {
-            strays(disk, copy -> !copy.writtenAt().isAfter(born)).ifPresent(list::add);
+            strays(disk, copy -> !copy.writtenAt().isAfter(born) && !isOwnPast(copy, disk))
+                    .ifPresent(list::add);
         }
         return list;
+    }
+
+    /**
+     * For files in the folder of the etcd cluster that serves. If a reset had replaced them there,
+     * that cluster would have a backup from before their last write.
+     */
+    private boolean isOwnPast(StrayCopy copy, MemberDisk disk) {
+        return copy.path().startsWith("data/" + disk.token() + "/")
+                && now.store(etcd())
+                        .filter(store -> store.newest().isPresent())
+                        .filter(store -> store.newestUntil(copy.writtenAt()).isEmpty())
+                        .isPresent();
     }
 
     /** The newest on a volume stands for the others. */
