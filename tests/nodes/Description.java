@@ -121,7 +121,7 @@ record Description(Machines machines, ControlPlane plane, Volumes volumes, Recor
                 (token, old) -> out.accept("state-before-" + token + "=" + old.encode(List.of())));
         out.accept("accepted=" + disk.accepted);
         disk.moved
-                .map(files -> files.movedAt().getEpochSecond() + " " + Disk.OTHER_FOLDER)
+                .map(files -> files.movedAt().getEpochSecond() + " " + disk.movedTo)
                 .ifPresent(folder -> out.accept("etcd_file=" + folder + "/wal/0-0.wal"));
         String wal =
                 disk.current().isPresent()

@@ -44,7 +44,9 @@ public final class Disk {
     /** Oldest first. */
     public final List<Trash> trashcan = new ArrayList<>();
 
-    /** Data that somebody has moved to {@link #OTHER_FOLDER}, and its last write. */
+    public String movedTo = OTHER_FOLDER;
+
+    /** Data that somebody has moved to {@link #movedTo}, and its last write. */
     public Optional<Trash> moved = Optional.empty();
 
     /** The last change of the member's own WAL. Empty if the node does not report it. */

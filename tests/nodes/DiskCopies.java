@@ -27,7 +27,7 @@ record DiskCopies(Volumes volumes, Cloud cloud) {
                         .ifPresent(copies::add);
             }
             disk.moved
-                    .flatMap(it -> copy(disk, it.data(), Access.UNREAD, List.of(Disk.OTHER_FOLDER)))
+                    .flatMap(it -> copy(disk, it.data(), Access.UNREAD, List.of(disk.movedTo)))
                     .ifPresent(copies::add);
         }
         for (String id : volumes.recycled) {

@@ -293,6 +293,20 @@ class CopiesOutOfReachTest extends ModelFixture {
     }
 
     @Test
+    void old_files_in_the_folder_of_a_young_cluster_are_no_sign_of_a_reset_without_an_old_backup() {
+        Combination healthy =
+                Combination.parse("CURRENT CURRENT CURRENT set=MISSING backup=NEWER damage=BOTH");
+        List<String> young = GridOutage.newCluster("own", ModelOutage.BEGUN);
+        outage = new ModelOutage(healthy, home, world -> world, young, RestoreFixture.quick());
+        moveAside(ModelOutage.BEGUN.minus(Duration.ofDays(3)));
+        assertTrue(outage.recover().warnings().contains("WRITES_NOT_SAVED"), "in another folder");
+
+        disk("a").movedTo = "data/main/member.old";
+
+        assertFalse(outage.recover().warnings().contains("WRITES_NOT_SAVED"));
+    }
+
+    @Test
     void a_cluster_that_serves_is_not_asked_about_either() {
         begin("CURRENT CURRENT CURRENT", "NEWER");
         moveAside(LOST_AT);
