@@ -82,7 +82,8 @@ class ProvedByDataTest {
             Harness.Ran blank = tool.verify("--inspect", "--etcd", "main").mustEnd("lost", 20);
             assertEquals(2, count(blank, "NO_FILE_SYSTEM"), blank.shown());
 
-            Harness.Ran older = tool.verifySnapshots("--inspect", "--etcd", "main").mustEnd("fresh", 0);
+            Harness.Ran older = tool.verifySnapshots("--inspect", "--etcd", "main").mustEnd("stale", 20);
+            assertTrue(older.errors().contains("CLUSTER_RESET"), older.shown());
             assertEquals("s1", older.texts("freshness", "set").get(0));
             assertTrue(older.texts("problems", "summary").toString().contains("s2 has too little usable data for a quorum"),
                     older.shown());
