@@ -43,9 +43,9 @@ class EndOfRecoveryTest {
     }
 
     @Test
-    void no_restarts_are_requested_if_a_member_survives() {
+    void restarts_are_requested_if_the_only_survivor_may_have_been_behind() {
         String last = lastStep(RestoreFixture.quorumLost());
-        assertTrue(last.startsWith(RUNBOOK) && !last.contains("restart"), last);
+        assertTrue(last.startsWith(RUNBOOK) && last.contains("restart"), last);
     }
 
     @Test
