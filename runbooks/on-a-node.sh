@@ -1557,6 +1557,8 @@ revision_of() ( # program, database
 has_ended_at() ( # volume, token, revision
     enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$running" ] || fail "etcd $ETCD is still running" || exit
+    # A member that etcd-manager has only just added has no database yet, and has served nobody.
+    [ -s "data/$2/member/snap/db" ] || exit 0
     last=$(revision_of "$PWD/$KEPT_PROGRAM" "data/$2/member/snap/db") || exit 1
     [ "$last" -le "$3" ] || fail "a client wrote to $ETCD after it was copied at revision $3. It is at $last"
 )

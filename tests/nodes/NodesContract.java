@@ -329,6 +329,7 @@ abstract class NodesContract {
         run("pause_etcd", ALL);
         fails(onVolume("a", "has_ended_at"), old.token(), copied);
         run(onVolume("a", "has_ended_at"), old.token(), copied + 1);
+        run(onVolume("a", "has_ended_at"), "not-started-yet", copied);
         run(onVolume("a", "switch_member"), "new", state);
         assertEquals(
                 old, VolumeFunctions.parseState(describe("a").apply("VOLUME.state-before-new")));

@@ -88,7 +88,8 @@ record VolumeFunctions(
                 disk.setAside();
             }
             case "has_ended_at" -> {
-                if (disk.data.get(call.argument(1)).revision() > Long.parseLong(call.argument(2))) {
+                EtcdData data = disk.data.get(call.argument(1));
+                if (data != null && data.revision() > Long.parseLong(call.argument(2))) {
                     return call.fail("a client wrote after it was copied");
                 }
             }
