@@ -342,7 +342,7 @@ public final class Permissions {
 
     private static List<String> files(Task t) {
         return Stream.concat(Stream.of("config", "cluster-completed.spec", "cluster.spec", "backups/etcd/*/control/*"),
-                t.is(SNAPSHOT) ? Stream.of("kops-version.txt")
+                t.is(SNAPSHOT, RESTORE, RECOVER) ? Stream.of("kops-version.txt")
                         : t.is(INSPECT) ? Stream.of("backups/etcd/*/*Z-*/etcd.backup.gz") : Stream.of())
                 .map(file -> bucket(t) + "/" + cluster(t).get(0) + "/" + file).toList();
     }

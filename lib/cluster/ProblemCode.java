@@ -113,9 +113,8 @@ public enum ProblemCode implements ReportCode {
     LATER_RESTORE("LATER_RUN", "a later restore retired one of this restore's volumes", "roll back the later restore first"),
     BACKUP_FIRST("no intact volume survives; restore etcd-manager's S3 backup instead if it is newer than the snapshot set",
             "etcd-manager-ctl --backup-store=STORE list-backups"),
-    BACKUP_STORE("etcd-manager moves restored data to data-trashcan if control/etcd-cluster-created is missing from its backup"
-                    + " store. A pending restore command overwrites the data",
-            "check that aws s3 ls --recursive STORE/control/ shows etcd-cluster-created and no _command.json"),
+    BACKUP_STORE("no state store is set. etcd-manager discards restored data if etcd-cluster-created is missing, or a restore"
+                    + " command is pending", "to check both, add --state-store s3://BUCKET"),
     MARKER_MISSING("the backup store lacks control/etcd-cluster-created, so etcd-manager would discard restored data",
             "if the cluster had data, recreate the file before any node starts"),
     MARKER_EMPTY("control/etcd-cluster-created is empty; etcd keeps running, but etcd-manager cannot back up, restore or replace members",
@@ -129,8 +128,7 @@ public enum ProblemCode implements ReportCode {
     COMMAND_WAITING("a restore command is pending in etcd-manager's backup store and would overwrite restored data",
             "delete it with etcd stopped, because it may have started: sh runbooks/commands.sh cancel_restore BACKUP"),
     OTHER_VERSION("the restored data's etcd version differs from etcd-manager's spec",
-            "to keep the data's version, write it to the spec before all members are healthy: etcd-manager-ctl"
-                    + " --backup-store=STORE --etcd-version=VERSION configure-cluster"),
+            "keep the configured version (see runbooks/manual-restore.md, After an etcd upgrade)"),
     BACKUPS("the contents of etcd-manager's backup store", ""),
     NEWEST_WAY_BACK("which recovery option has the newest data", "see runbooks/manual-restore.md, Diagnosis"),
     STORE_UNREAD("etcd-manager's backup store was not checked: it is unreadable, or the state store lacks the cluster",

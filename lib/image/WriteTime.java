@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * When Kubernetes wrote a value, as far as the value shows it. Nodes and controllers renew their
  * Leases every few seconds, so the newest Lease tells when a cluster was last written to. The
- * fields are those of Unknown, ObjectMeta, ManagedFieldsEntry and Lease in Kubernetes 1.34.3.
+ * fields are those of Unknown, ObjectMeta, ManagedFieldsEntry and Lease in k8s.io/api v0.36.0.
  */
 public final class WriteTime {
     private static final byte[] MAGIC = {'k', '8', 's', 0};

@@ -96,6 +96,13 @@ public final class Restore {
         return versions;
     }
 
+    /** Whether the new volumes of this etcd cluster join members that keep their data. */
+    public boolean keepsSurvivor(String etcd) {
+        return requests().stream()
+                .filter(request -> request.etcd().equals(etcd) && request.stage() != Stage.REST)
+                .anyMatch(request -> !request.survivors().members().isEmpty());
+    }
+
     /** The options that select the proposed set, for the command that applies the plan. */
     public List<String> wordsToName() {
         return wordsToName;

@@ -64,24 +64,6 @@ public final class BackupFindings {
         return etcd + "sh runbooks/commands.sh cancel_restore " + CommandWords.quoted(backup);
     }
 
-    /**
-     * What happens to restored data of another version than the spec wants (etcd-manager v3.0.20260707: controller.go and
-     * upgrade.go for the change, BindirForEtcdVersion for the start).
-     *
-     * @param version of the etcd that wrote the data; empty when nobody recorded it
-     */
-    public static Optional<Problem> otherVersion(BackupStore store, String version) {
-        if (version.isEmpty() || store.version().isEmpty() || version.equals(store.version())) {
-            return Optional.empty();
-        }
-        return Optional.of(new Problem(ProblemCode.OTHER_VERSION.word(), Severity.WARNING, store.etcd(),
-                "the data was written by etcd " + version + ", but etcd-manager's spec requires " + store.version()
-                        + ". Once all members are healthy, etcd-manager migrates the data to " + store.version()
-                        + " again, unless you change the spec first. An etcd-manager that does not include etcd " + version
-                        + " cannot start from this data",
-                managerCommand(store) + " --etcd-version=" + CommandWords.quoted(version) + " configure-cluster"));
-    }
-
     /** How many backups there are and how old the newest is, with what the spec wants. */
     public static Problem backups(BackupStore store, Instant now) {
         String spec = store.members() == 0 ? "no spec"
@@ -95,7 +77,7 @@ public final class BackupFindings {
                 store.newest().isEmpty() ? "" : managerCommand(store) + " list-backups");
     }
 
-    private static String managerCommand(BackupStore store) {
+    static String managerCommand(BackupStore store) {
         return "etcd-manager-ctl --backup-store=" + CommandWords.quoted(store.url());
     }
 

@@ -9,8 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import aws.AwsSettings;
 import aws.Connection;
@@ -27,8 +25,6 @@ public final class BackupStores {
     static final String VARIABLE = "KOPS_STATE_STORE";
     /** A URL stands in the commands that we print, so it has no character that a shell would read. */
     public static final String BUCKET = "s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[\\w.:=+@-]+)*/?";
-
-    private static final Pattern IN_KOPS_CONFIG = Pattern.compile("(?m)^(?i:kops_state_store): *[\"']?(" + BUCKET + ")");
 
     @Option(names = "--state-store", paramLabel = "s3://BUCKET", converter = Url.class,
             description = "kops state store, to also check etcd-manager's backups (or set KOPS_STATE_STORE)")
@@ -87,6 +83,13 @@ public final class BackupStores {
         }
     }
 
+    /** The kops version that last updated the cluster. Empty if it is unknown. */
+    public static String kopsVersion(Connection connection, StoreContents contents, Consumer<Problem> notes) {
+        try (StateStoreReader reader = new StateStoreReader(connection, contents.url())) {
+            return reader.kopsVersion(contents, notes);
+        }
+    }
+
     /** Writes an object to a file. */
     public static void download(Connection connection, String url, Path to) {
         try (StoreReader reader = new StoreReader(connection, StoreReader.LONG)) {
@@ -129,19 +132,17 @@ public final class BackupStores {
         if (!env.containsKey("HOME") || !env.getOrDefault(VARIABLE, "").isEmpty()) {
             return Optional.empty();
         }
-        for (String name : List.of(".kops.yaml", ".kops/config")) {
-            try {
-                Matcher setting = IN_KOPS_CONFIG.matcher(Files.readString(Path.of(env.get("HOME"), name)));
-                if (setting.find()) {
-                    return Optional.of(Problem.note(ProblemCode.STORE_NOT_SET, setting.group(1),
-                            "~/" + name + " names the state store " + setting.group(1) + ", but this command does not read that file",
-                            "to use it, add --state-store " + setting.group(1)));
-                }
-            } catch (IOException missing) {
-                continue;
-            }
+        Path home = Path.of(env.get("HOME"));
+        String name = Files.exists(home.resolve(".kops.yaml")) ? ".kops.yaml" : ".kops/config";
+        try {
+            byte[] file = Files.readAllBytes(home.resolve(name));
+            return YamlMapping.parse(file).url(VARIABLE).filter(store -> store.matches(BUCKET)).map(store ->
+                    Problem.note(ProblemCode.STORE_NOT_SET, store,
+                            "~/" + name + " names the state store " + store + ", but this command does not use that setting",
+                            "to use it, add --state-store " + store));
+        } catch (IOException | DamagedFile unusable) {
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /** The state store that the option or the environment names. Empty if neither does. */

@@ -80,13 +80,17 @@ public final class StateStoreReader implements AutoCloseable {
     }
 
     private Optional<String> text(String file) {
+        return bytes(file).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    private Optional<byte[]> bytes(String file) {
         StoreReader reader = s3();
         Optional<byte[]> start =
                 connection.ask("reading " + file, () -> reader.firstBytes(file, MAX_BYTES + 1));
         if (start.isPresent() && start.get().length > MAX_BYTES) {
             throw new DamagedFile("is larger than the limit of " + MAX_MIB + " MiB");
         }
-        return start.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+        return start;
     }
 
     private static Problem damaged(String file, DamagedFile defect) {
@@ -219,7 +223,7 @@ public final class StateStoreReader implements AutoCloseable {
          */
         private Optional<ClusterSpec> spec(String file) {
             try {
-                Optional<ClusterSpec> spec = text(file).map(ClusterSpec::parse);
+                Optional<ClusterSpec> spec = bytes(file).map(ClusterSpec::parse);
                 for (String name : spec.map(ClusterSpec::ignored).orElse(List.of())) {
                     damage.add(ValueForms.ignoredIn(file, name));
                 }

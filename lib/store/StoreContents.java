@@ -7,7 +7,6 @@ import cluster.Problem.Severity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -78,20 +77,15 @@ public record StoreContents(
         return problems;
     }
 
-    /**
-     * Checks whether etcd-manager would keep restored data. An error must refuse the restore.
-     *
-     * @param versions the etcd version of the data, by etcd cluster; empty if it was not recorded
-     */
-    public List<Problem> checkRestore(Map<String, String> versions) {
-        StoreContents restored = only(versions.keySet());
+    /** Checks whether etcd-manager would keep restored data. An error must refuse the restore. */
+    public List<Problem> checkRestore(Collection<String> etcds) {
+        StoreContents restored = only(etcds);
         List<Problem> problems = new ArrayList<>(damage);
         restored.failures().forEach(failure -> problems.add(skippedCheck(failure)));
         if (lacksCluster) {
             problems.add(BackupFindings.clusterAbsent(url, cluster, Severity.ERROR));
         }
         for (BackupStore store : restored.backups()) {
-            BackupFindings.otherVersion(store, versions.get(store.etcd())).ifPresent(problems::add);
             problems.addAll(BackupFindings.dangers(store, Severity.ERROR));
         }
         return problems;

@@ -7,9 +7,11 @@
 //SOURCES ControlFiles.java
 //SOURCES DamagedFile.java
 //SOURCES Lifecycles.java
+//SOURCES OtherVersion.java
 //SOURCES StateStoreReader.java
 //SOURCES StoreContents.java
 //SOURCES StoreReader.java
+//SOURCES YamlMapping.java
 //DEPS software.amazon.awssdk:s3:2.59.7@fatjar
 //DEPS software.amazon.awssdk:aws-xml-protocol:2.59.7
 //DEPS com.fasterxml.jackson.core:jackson-core:2.23.1

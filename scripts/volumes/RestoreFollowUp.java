@@ -31,7 +31,10 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
         if (hasNoUsableVolume() && done.isEmpty()) {
             remind(ProblemCode.BACKUP_FIRST);
         }
-        remind(ProblemCode.BACKUP_STORE, ProblemCode.NODES, ProblemCode.TERRAFORM);
+        if (stateStore.url().isEmpty() && result.outcome() != Outcome.UNCHANGED) {
+            remindOfBackupStores();
+        }
+        remind(ProblemCode.NODES, ProblemCode.TERRAFORM);
         if (result.outcome() != Outcome.REFUSED) {
             restore.startOrder().forEach(report::add);
         }
@@ -62,6 +65,13 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
         for (ProblemCode code : codes) {
             ops.report().add(Problem.note(code, code.remedy().replace("STORE", store)));
         }
+    }
+
+    /** A note about a resource is shown without --verbose. */
+    private void remindOfBackupStores() {
+        ProblemCode code = ProblemCode.BACKUP_STORE;
+        String etcds = String.join(", ", restore.etcds());
+        ops.report().add(Problem.note(code, etcds, code.sentence(), code.remedy()));
     }
 
     private void reportOlderData(List<RecoveryPoint> points) {

@@ -38,6 +38,7 @@ import sets.SnapshotSet;
 
 import store.BackupStore;
 import store.BackupStores;
+import store.OtherVersion;
 import store.StoreContents;
 
 import java.time.Duration;
@@ -205,7 +206,7 @@ public final class RestoreRun {
             stateStore =
                     stores.look(ops.session().connection(), ops.console().env(), cluster, etcds);
         }
-        List<Problem> problems = stateStore.checkRestore(restore.versions());
+        List<Problem> problems = stateStore.checkRestore(etcds);
         List<Problem> refusals =
                 problems.stream().filter(it -> it.severity() == Problem.Severity.ERROR).toList();
         problems.stream().filter(problem -> !refusals.contains(problem)).forEach(report::add);
@@ -214,7 +215,18 @@ public final class RestoreRun {
         }
         for (BackupStore store : stateStore.only(etcds).backups()) {
             report.recovery().backups(cluster, store.etcd(), store.newestAt());
+            OtherVersion.of(store, restore.versions().get(store.etcd()))
+                    .ifPresent(other -> warnOf(other, restore));
         }
+    }
+
+    private void warnOf(OtherVersion other, Restore restore) {
+        String kops =
+                other.isOtherMinor()
+                        ? BackupStores.kopsVersion(
+                                ops.session().connection(), stateStore, report::add)
+                        : "";
+        report.add(other.warning(kops, restore.keepsSurvivor(other.store().etcd())));
     }
 
     /** Warns of disabled safety checks, of lost writes, and of settings and tags that differ. */

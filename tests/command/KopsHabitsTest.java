@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
 import practice.StateStore;
@@ -14,6 +16,7 @@ import practice.Worlds;
 import support.Harness;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -35,10 +38,17 @@ class KopsHabitsTest {
                 ran.err());
     }
 
-    @Test
-    void a_state_store_in_the_file_of_kops_is_named_and_not_read(@TempDir Path home)
-            throws IOException {
-        Files.writeString(home.resolve(".kops.yaml"), "kops_state_store: \"s3://my-kops-state\"\n");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kops_state_store: \"s3://my-kops-state\" | UTF-8",
+                "\uFEFFKOPS_STATE_STORE: s3://my-kops-state/ # ours | UTF-8",
+                "{\"kops_state_store\": \"s3://my-kops-state\"} | UTF-16"
+            })
+    void a_state_store_in_the_file_of_kops_is_named_and_not_read(
+            String yaml, Charset encoding, @TempDir Path home) throws IOException {
+        Files.writeString(home.resolve(".kops.yaml"), yaml, encoding);
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
             Harness harness = Harness.in(cloud).with(Map.of("HOME", home.toString()));
 

@@ -29,6 +29,7 @@ import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +84,11 @@ class MemberLettersTest {
 
     private static List<Facts> withAndWithoutSpec(World world, String letters) {
         Facts facts = DecisionsTest.facts(world);
-        return List.of(facts, facts.withSpecified(ClusterSpec.parse(spec(letters)).members()));
+        return List.of(
+                facts,
+                facts.withSpecified(
+                        ClusterSpec.parse(spec(letters).getBytes(StandardCharsets.UTF_8))
+                                .members()));
     }
 
     private static Proposals proposals(Facts facts) {

@@ -17,11 +17,13 @@ import practice.Worlds;
 
 import support.Harness;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
@@ -46,6 +48,21 @@ class RebuildTest extends RebuildFixture {
         assertNoKeyLost("main");
         assertRestored();
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asText());
+    }
+
+    /** The restored member would exit with "invalid downgrade". */
+    @Test
+    void a_snapshot_set_of_an_earlier_etcd_version_is_not_restored_beside_the_survivor() {
+        World.Snapshot[] set =
+                Stream.of(Worlds.set("night-1", THREE, Instant.now().minusSeconds(3600)))
+                        .map(snapshot -> snapshot.tag("etcd-ops/etcd-version", "3.4.13"))
+                        .toArray(World.Snapshot[]::new);
+        start(SURVIVOR.plus(set));
+
+        recover(confirming()).mustEnd("done", 0);
+
+        assertTrue(calls().contains("write_first_state"), calls());
+        assertNoKeyLost("main");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -167,6 +168,16 @@ class BackupStoresTest {
         }
     }
 
+    @Test
+    void without_a_state_store_the_plan_shows_what_was_not_checked() {
+        try (Cloud cloud = Cloud.start(Worlds.named("quorum-lost"))) {
+            Harness harness = new Harness(cloud.endpoint());
+            String plan = harness.restoreVolume("--cluster", Worlds.CLUSTER, "-o", "table").out();
+            assertTrue(plan.contains("etcd-cluster-created"), plan);
+            assertFalse(harness.restoreVolume("--cluster", Worlds.CLUSTER, "--state-store", StateStore.URL).out().contains("BACKUP_STORE"));
+        }
+    }
+
     /** The tag of a snapshot could be anybody's, and the version stands in a command line. */
     @ParameterizedTest
     @CsvSource({"3.4.13, true", "3.4$(reboot), false"})
@@ -179,15 +190,8 @@ class BackupStoresTest {
             Harness.Ran ran = new Harness(cloud.endpoint()).restoreVolume("--cluster", Worlds.CLUSTER, "--set", "night-1",
                     "--state-store", StateStore.URL).mustEnd("planned", 0);
             assertEquals(isSaid, ran.texts("problems", "code").contains("OTHER_VERSION"), ran.out());
-            assertEquals(isSaid, ran.out().contains("--backup-store=" + MAIN + " --etcd-version=3.4.13 configure-cluster"));
+            assertFalse(ran.out().contains("configure-cluster"), ran.out());
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"3.4.13, 3.5.31, true", "3.6.1, 3.5.31, true", "3.5.31, 3.5.31, false", "'', 3.5.31, false", "3.4.13, '', false"})
-    void data_of_another_version_is_a_warning(String data, String spec, boolean isWarned) {
-        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, spec, List.of(), List.of(), Map.of());
-        assertEquals(isWarned, BackupFindings.otherVersion(store, data).isPresent());
     }
 
     /** etcd 3.4 lists its members without a leader, so a lone member is backed up too. */
@@ -273,9 +277,13 @@ class BackupStoresTest {
         assertEquals(Optional.of(Instant.parse("2026-11-21T10:15:00Z")), store.newestAt());
     }
 
+    private static ClusterSpec spec(String yaml) {
+        return ClusterSpec.parse(yaml.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Test
     void the_spec_of_a_cluster_names_the_backup_store_of_each_etcd_cluster() {
-        assertEquals(Map.of("main", "s3://x/main", "events", "s3://x/events"), ClusterSpec.parse("""
+        assertEquals(Map.of("main", "s3://x/main", "events", "s3://x/events"), spec("""
                 spec:
                   api:
                     name: no
@@ -295,14 +303,14 @@ class BackupStoresTest {
                   iam:
                     name: no
                 """).backupStores());
-        assertEquals(Map.of(), ClusterSpec.parse("spec:").backupStores());
+        assertEquals(Map.of(), spec("spec:").backupStores());
     }
 
     @Test
     void the_spec_names_the_members_of_each_etcd_cluster() {
         MemberSpec encrypted = new MemberSpec("a", "", VolumeSettings.UNKNOWN, Optional.of(true), "");
         assertEquals(Map.of("main", List.of(encrypted, member("b", "master-b")), "events", List.of(member("c", ""))),
-                ClusterSpec.parse("""
+                spec("""
                 spec:
                   etcdClusters:
                   - cpuRequest: 200m
@@ -322,6 +330,6 @@ class BackupStoresTest {
                   iam:
                     name: x
                 """).members());
-        assertEquals(Map.of(), ClusterSpec.parse("spec:").members());
+        assertEquals(Map.of(), spec("spec:").members());
     }
 }

@@ -18,8 +18,11 @@ import practice.Worlds;
 
 import support.Harness;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Damaged, oversized and unusual files in the state store. */
 class DamagedStoreFilesTest {
@@ -91,7 +94,27 @@ class DamagedStoreFilesTest {
                     etcdMembers: *members
                 """
                         .formatted(("x" + Character.toString(0x1F680)).repeat(2000));
-        List<MemberSpec> members = ClusterSpec.parse(yaml).members().get("events");
+        List<MemberSpec> members =
+                ClusterSpec.parse(yaml.getBytes(StandardCharsets.UTF_8)).members().get("events");
         assertEquals(List.of("no", "01"), members.stream().map(MemberSpec::name).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, true, UTF-8", "On, true, UTF-16LE", "no, false, UTF-8", "maybe, , UTF-8"})
+    void a_spec_is_read_with_the_types_and_encodings_of_yaml(
+            String written, Boolean isEncrypted, Charset encoding) {
+        String yaml =
+                """
+                \uFEFFspec:
+                  etcdClusters:
+                  - name: main
+                    etcdMembers:
+                    - &a {name: a, volumeIops: 3_000, encryptedVolume: %s}
+                    - {<<: *a, name: b}
+                """
+                        .formatted(written);
+        MemberSpec member = ClusterSpec.parse(yaml.getBytes(encoding)).members().get("main").get(1);
+        assertEquals(Optional.ofNullable(isEncrypted), member.encryptedVolume());
+        assertEquals(3000, member.volume().iops());
     }
 }

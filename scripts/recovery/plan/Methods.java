@@ -1,8 +1,12 @@
 package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
+import cluster.OwnTags;
 import cluster.ProblemCode;
 import cluster.Snapshot;
+import cluster.SnapshotRecord;
+
+import image.EtcdVersion;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
@@ -137,7 +141,22 @@ final class Methods {
                 || lacksNodes && isReadable) {
             return Optional.empty();
         }
-        return RecoveryPlanner.sourceOfQuorum(planning, name);
+        return RecoveryPlanner.sourceOfQuorum(planning, name).filter(this::canJoinMembers);
+    }
+
+    /** A restored member starts with the etcd that wrote it, which exits beside a later minor. */
+    private boolean canJoinMembers(RecoveryPoint.Source set) {
+        List<EtcdVersion> ofMembers =
+                disks.stream()
+                        .filter(disk -> disk.is(Kind.MEMBER))
+                        .map(disk -> new EtcdVersion(disk.state().version()))
+                        .toList();
+        return now.facts().snapshots().values().stream()
+                .filter(snapshot -> set.name().equals(snapshot.tags().get(OwnTags.SET)))
+                .filter(snapshot -> name.equals(snapshot.tags().get(OwnTags.ETCD)))
+                .flatMap(snapshot -> SnapshotRecord.etcdVersion(snapshot).stream())
+                .map(EtcdVersion::new)
+                .noneMatch(written -> ofMembers.stream().anyMatch(written::isOfEarlierMinorThan));
     }
 
     private Choice fromBestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
