@@ -887,8 +887,36 @@ force_detach() ( # volume
 
 # Starts etcd on these nodes. Its API server stays off.
 start_etcd() { # node...
-    start_there etcd "$@"
+    are_named "$@" && check_backup_store "$@" && start_there etcd "$@"
 }
+
+# Fails if etcd-manager would discard the data of the members that it starts (v3.0.20260707, pkg/controller/controller.go, run).
+# The manifests of these nodes name its store. `recover` makes this check itself. A store that cannot be read blocks no recovery.
+check_backup_store() ( # node...
+    [ -z "${ETCD_OPS_RUN:-}" ] || exit 0
+    refuse() { printf '%s\n' "$@" >&2 && exit 1; }
+    unchecked() {
+        printf '%s\n' "WARNING: the backup store of ${ETCD:-main} was not checked: $1" 'See runbooks/restore-troubleshooting.md, State store problems' >&2
+        exit 0
+    }
+    store='' answered=''
+    for node; do
+        store=$(call_node "$node" manager_flag backup-store) && answered=yes || store=
+        [ -z "$store" ] || break
+    done
+    [ -n "$answered" ] || unchecked 'no node answered'
+    case $store in '') exit 0 ;; s3://*) ;; *) unchecked 'it is not in S3' ;; esac
+    marker=${store%/}/control/etcd-cluster-created
+    # For an empty folder, the AWS CLI fails without a message.
+    listing=$(run_aws s3 ls --recursive "${marker%/*}/" 2>&1) || [ -z "$listing" ] || unchecked "$(one_line "$listing")"
+    if printf '%s\n' "$listing" | grep -q '/_command\.json$'; then
+        refuse "${ETCD:-main} was NOT started: a restore command is pending, and would overwrite its data." \
+            'See runbooks/pending-restore-command.md, Procedure'
+    fi
+    printf '%s\n' "$listing" | grep -q '/control/etcd-cluster-created$' ||
+        refuse "${ETCD:-main} was NOT started: etcd-cluster-created is missing, so etcd-manager would move its data to data-trashcan." \
+            "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker")"
+)
 
 # `recover` sets HOLD_API_SERVERS if it has other steps to take first.
 start_api_servers() { # node...
@@ -916,9 +944,41 @@ restart_kubelets() ( # node...
     [ -z "$failed_jobs" ] || report_failures 'did NOT restart its kubelet'
 )
 
-# Starts etcd on these nodes, and waits until they have a leader. Their API servers stay off.
+# Starts etcd on these nodes, waits until they have a leader, and shows how recent its data is. Their API servers stay off.
 start_quorum() { # node...
-    are_named "$@" && check_quorum "$@" && start_and_join "$@"
+    are_named "$@" && check_quorum "$@" && start_and_join "$@" || return
+    [ -n "${ETCD_OPS_RUN:-}" ] || compare_revisions "$@"
+}
+
+# Prints the revision and the last write of the quorum on these nodes, and the revisions that the members had before stop_etcd.
+compare_revisions() ( # node...
+    revision=$(statuses "$@" 2>/dev/null | jq 'map(.header.revision) | max // empty')
+    written=$(last_write "$@" 2>/dev/null)
+    printf '%s\n' "${ETCD:-main}: revision ${revision:-unknown}, last write ${written:-unknown, because no Lease can be read}"
+    running=$(runs_node '*') || running=$*
+    call_nodes $running -- noted_revision 2>/dev/null | awk -v now="$revision" '
+        { before = $1; sub(/^[^ ]* /, ""); print "  Before the stop: revision " before " on " $0 }
+        before + 0 > highest + 0 { highest = before }
+        END {
+            if (!NR) print "  Before the stop: unknown, because no member answered"
+            if (now != "" && highest + 0 > now + 0) print "WARNING: the revision is lower than before the stop. The later writes are lost"
+        }'
+)
+
+# Prints when the newest Lease was renewed, which nodes and controllers do every few seconds. The value is "k8s\0", then the protobuf
+# fields Unknown.raw, Lease.spec, LeaseSpec.renewTime and MicroTime.seconds (k8s.io/api v0.36.0).
+last_write() { # node...
+    for node; do
+        ! call_node "$node" etcdctl get --prefix /registry/leases/ --sort-by MODIFY --order DESCEND --limit 1 --print-value-only || break
+    done | od -An -v -tu1 | jq -rs '
+        def varint: (map(. < 128) | index(true) + 1) as $size
+            | {value: (.[:$size] | reverse | reduce .[] as $byte (0; . * 128 + $byte % 128)), rest: .[$size:]};
+        def field($number): select(length > 1) | varint as $tag | ($tag.rest | varint) as $head
+            | if $tag.value == $number * 8 then $head.value
+            elif $tag.value == $number * 8 + 2 then $head.rest[:$head.value]
+            else $head.rest[(if $tag.value % 8 == 0 then 0 else $head.value end):] | field($number) end;
+        select(.[:4] == [107, 56, 115, 0]) | .[4:] | field(2) | field(2) | field(4) | field(1)
+        | "\(strftime("%Y-%m-%d %H:%M:%S")) UTC, \((now - .) / 60 | floor) min ago"'
 }
 
 start_and_join() { # node...
@@ -1133,16 +1193,27 @@ serving_members() (
 
 # etcd-manager reads the tags of its volume when it starts, and keeps a wrong member name until then. So it starts anew on these nodes.
 restart_etcd() { # node...
-    restart_there etcd "$@" && all=$(nodes) || return
+    are_named "$@" && check_backup_store "$@" && restart_there etcd "$@" && all=$(nodes) || return
     wait_until 300 same_data $all
 }
 
 # Brings back the control-plane nodes of these zones. Stopped ones are started. Where there is none, the Auto Scaling groups of
 # the zone launch one: kops gives each node a group of its own.
 start_nodes() { # zone...
-    request_nodes "$@" || return
+    check_all_backup_stores && request_nodes "$@" || return
     for zone; do wait_until 900 has_launched "$zone" || return; done
 }
+
+# A node starts every etcd cluster as it boots. Only a running node can name their stores.
+check_all_backup_stores() (
+    [ -z "${ETCD_OPS_RUN:-}" ] && running=$(runs_node '*') || exit 0
+    for node in $running; do
+        connect "$node" || continue
+        ETCD='main events cilium leases' && for_each_etcd check_backup_store "$node"
+        exit
+    done
+    echo 'WARNING: the backup stores were not checked, because no node answered' >&2
+)
 
 has_launched() { # zone
     runs_node "$1" || { echo "waiting for a node in $1. $(launch_status "$1" 2>&1)" >&2 && return 1; }

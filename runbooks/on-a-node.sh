@@ -13,6 +13,7 @@ RECORD=/var/lib/etcd-ops/recovery
 LOCK=/run/etcd-ops/lock
 PROBES=/run/etcd-ops/probes
 UNMOUNTED=/run/etcd-ops/unmounted
+REVISIONS=/run/etcd-ops/revisions
 BRIEF_TIMEOUT=500ms
 ETCD=${ETCD:-main}
 KEY_PREFIXES='/registry/|cilium/' # of the API server and of Cilium
@@ -657,12 +658,23 @@ restart_kubelet() {
 stop_here() ( # volume...
     check_manifest "etcd-$ETCD" && find_runtime && refuse_hanging "$@" || exit
     name=$(node_name)
+    [ -n "${RUN:-}" ] || note_revision
     without_kubelet remove_pods || exit
     for volume; do release_volume "$volume" || exit; done
     left=$(pod_processes kube-apiserver && pod_processes "etcd-manager-$ETCD") || exit
     [ -z "$left" ] || fail "etcd $ETCD or the API server is still running, PID" $left || exit
     echo "$name: etcd $ETCD and the API server are stopped"
 )
+
+# Keeps the member's revision for compare_revisions, until the API server starts. A member that has started without a quorum does not answer.
+note_revision() (
+    revision=$(etcdctl endpoint status --write-out fields 2>/dev/null | sed -n 's/^"Revision" : //p')
+    [ -z "$revision" ] || { mkdir -p "$REVISIONS" && echo "$revision $(node_name)" >"$REVISIONS/$ETCD"; }
+)
+
+noted_revision() {
+    on_existing cat "$REVISIONS/$ETCD"
+}
 
 # Stops only the etcd-manager of a failed volume, and unmounts the volume. The API server keeps running, but uses only this member.
 release_failed() ( # volume
@@ -786,7 +798,7 @@ noted_volumes() {
 # volume only until it has one, so it is restarted if etcd is not running.
 start_here() ( # etcd or kube-apiserver, [--no-wait]
     select_pod "$1" && check_manifest "$MANIFEST" && server=$($FIND_SERVER) || exit
-    case $1 in etcd*) rm -rf "${UNMOUNTED:?}/$ETCD" ;; esac
+    case $1 in etcd*) rm -rf "${UNMOUNTED:?}/$ETCD" ;; *) rm -rf "$REVISIONS" ;; esac
     if [ -n "$server" ]; then
         move_manifests "$MANIFEST" $ASIDE $MANIFESTS && start_kubelet || exit
     else

@@ -122,7 +122,7 @@ class AwsCliTest {
         try (Cloud cloud = Cloud.start(world)) {
             sh(
                     environment(cloud, world, lifecycle),
-                    ". runbooks/commands.sh; wait_until() { :; }; start_nodes eu-central-1a");
+                    ". runbooks/commands.sh; request_nodes eu-central-1a");
             assertEquals(
                     isStarted,
                     cloud.journal().stream()
@@ -172,7 +172,7 @@ class AwsCliTest {
                     load
                             + "! release_volumes "
                             + Worlds.instanceId(Worlds.CLUSTER, "b")
-                            + " && start_nodes eu-central-1a");
+                            + " && request_nodes eu-central-1a && wait_until 900 has_launched eu-central-1a");
 
             assertEquals(
                     Set.of(

@@ -73,7 +73,7 @@ class CheckBeforeStopTest {
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({
-        "manual-restore, SET= DISCARD=--discard-survivors, false, Latest first: s1",
+        "manual-restore, SET= DISCARD=--discard-survivors, false, --set",
         "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
         "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
         "manual-restore, SET=s1 DISCARD=--discard-survivors, true, Goes back.",

@@ -253,10 +253,7 @@ class EtcdManagerRemediesTest extends EtcdManagerNodes {
                         "wait_until 300 on_node $A 'grep \"etcd has 0 members registered\""
                                 + " /var/log/etcd-events.log'");
         assertTrue(log.contains("must issue restore-backup command to proceed"), log);
-        typed(
-                block("manual-restore.md", "aws s3 rm"),
-                "start_api_servers $NODES",
-                "wait_until 300 same_data $NODES");
+        typed(block("manual-restore.md", "aws s3 rm"), "wait_until 300 same_data $NODES");
     }
 
     /** Quorum is lost, one volume is left, and what we made of it brings every key back. */

@@ -79,7 +79,8 @@ class RunbookCommandsTest {
         assumeTrue(PracticeFixture.isInstalled(shell.split(" ")[0]), shell + " is not installed");
         program("aws", "case $2 in describe-instances) for word; do case $word in i-*) echo $word ;; esac; done ;; esac");
         ssh("echo \"$1 $typed\" >>\"$CALLS\"");
-        Processes.Ended ended = shell(shell, "serving_members() { :; }; same_data() { :; }; join_in_turn i-1 i-2");
+        Processes.Ended ended = shell(shell,
+                "check_backup_store() { :; }; serving_members() { :; }; same_data() { :; }; join_in_turn i-1 i-2");
         assertEquals(0, ended.code(), ended.err());
         List<String> calls = Files.readAllLines(folder.resolve("calls")).stream()
                 .map(call -> call.replaceFirst(" .*(stop_here|start_here \\S+|answers_read).*", " $1"))
@@ -202,7 +203,7 @@ class RunbookCommandsTest {
     void a_node_that_is_gone_keeps_no_other_node_from_starting() throws Exception {
         program("aws", "for word; do case $word in i-1) echo None ;; i-*) echo $word ;; esac; done");
         ssh("[ \"$1\" != None ] && echo \"$1: $typed\"");
-        Processes.Ended ended = bash("start_etcd i-1 i-2 i-3");
+        Processes.Ended ended = bash("check_backup_store() { :; }; start_etcd i-1 i-2 i-3");
         assertEquals("i-2: ETCD=main; start_here etcd\ni-3: ETCD=main; start_here etcd\n", ended.out());
         assertEquals("i-1 has no address. It may be terminated. List the nodes again\ni-1 did NOT start etcd\n", ended.err());
         assertEquals(1, ended.code());
@@ -253,7 +254,7 @@ class RunbookCommandsTest {
     void a_node_that_is_gone_is_launched_by_its_group() throws Exception {
         program("aws", "echo \"$2 $4\" >>\"$CALLS\"; case $2 in describe-auto*) printf 'master-a\\t0\\nmaster-b\\t1\\n' ;;"
                 + " describe-instances) case $* in *=running*) echo i-9 ;; esac ;; esac");
-        Processes.Ended ended = bash("start_nodes eu-central-1a");
+        Processes.Ended ended = bash("check_all_backup_stores() { :; }; start_nodes eu-central-1a");
         assertEquals("i-9\n", ended.out(), ended.err());
         String calls = Files.readString(folder.resolve("calls"));
         assertTrue(calls.contains("resume-processes master-a\nupdate-auto-scaling-group master-a\n"), calls);
@@ -275,7 +276,7 @@ class RunbookCommandsTest {
     void where_no_node_can_come_a_page_is_named(String groups, int code, String said) throws Exception {
         program("aws", "case $2 in describe-auto*) printf '%s' '" + groups + "' ;;"
                 + " describe-instances) case $* in *=running*) echo i-9 ;; esac ;; *) exit 9 ;; esac");
-        Processes.Ended ended = bash("start_nodes eu-central-1a");
+        Processes.Ended ended = bash("check_all_backup_stores() { :; }; start_nodes eu-central-1a");
         assertEquals(code, ended.code(), ended.err());
         assertTrue(ended.err().startsWith(said), ended.err());
         assertTrue(ended.err().contains("volumes-not-mounted.md, No node in the zone of a volume"), ended.err());

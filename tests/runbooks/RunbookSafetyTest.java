@@ -72,6 +72,7 @@ class RunbookSafetyTest {
                 *hash_data*) echo '[{"HashKV":{"hash":1}}]' ;;
                 *node_name | *answers_read) echo "$1 (member ${1#i-})" ;;
                 *can_restore* | *noted_volumes | *empty_volumes | *report_blocked) ;;
+                *manager_flag* | *noted_revision | *leases*) ;;
                 *etcd_versions) printf '3.5.31\\n3.6.6\\n' ;;
                 *etcd_process) echo 1234 ;;
                 *save_data) echo "${DATA:-data}" ;;
@@ -331,9 +332,9 @@ class RunbookSafetyTest {
     }
 
     @Test
-    void a_quorum_says_that_it_has_a_leader_and_nothing_else() throws Exception {
+    void a_quorum_says_that_it_has_a_leader_and_shows_no_errors() throws Exception {
         nodesFirst("i-1*answers_read) echo 'no etcd runs' >&2 && exit 1");
-        Processes.Ended ended = sh("start_quorum i-1 i-2");
+        Processes.Ended ended = sh("compare_revisions() { :; }; start_quorum i-1 i-2");
         assertEquals(
                 "main has a leader: i-2 (member 2) is serving reads\n", ended.out() + ended.err());
     }

@@ -35,27 +35,21 @@ class RunbookSequencesTest {
         blocks.add(Block.of(command).showing(expected));
     }
 
-    /** Steps 2, 3 and 5 with other variables, whose output differs from the page's. */
+    /** Steps 2 to 6 with other variables, whose output differs from the page's. */
     private void restoreByHand(String variables, boolean hasOneNode) {
         type(variables);
-        for (Block step : section("manual-restore", "Procedure")) {
-            String text = step.text();
-            if (text.contains("restore-volume")) {
-                type(
-                        hasOneNode && text.contains("--stage rest")
-                                ? text.substring(text.lastIndexOf('\n'))
-                                : text);
-            }
+        ManualRestore.REVIEW.upTo(ManualRestore.START_QUORUM).forEach(step -> type(step.text()));
+        if (!hasOneNode) {
+            type(ManualRestore.REST.block().text());
         }
+        type(ManualRestore.START_ALL.block().text());
     }
 
     /** Every step on a serving cluster, after a first try that names its volumes as failed. */
     private void discardMainAndEventsByHand() {
-        List<Block> steps = section("manual-restore", "Procedure");
-        Block save = steps.get(1);
-        Block review = steps.get(2);
-        Block stop = steps.get(3);
-        Block checkKeys = steps.get(5);
+        Block save = ManualRestore.SAVE.block();
+        Block review = ManualRestore.REVIEW.block();
+        Block stop = ManualRestore.STOP.block();
         type("ETCDS='main events' DISCARD=");
         blocks.add(save.showing("kept as ...", "kept as ..."));
         type("ls \"$EVIDENCE\" | grep -c -e '-main.db$' -e '-events.db$'", "6");
@@ -77,9 +71,14 @@ class RunbookSequencesTest {
         type("on_any_node etcdctl get " + SHOP, "broken");
 
         blocks.add(stop);
-        type(steps.get(4).text());
-        blocks.add(checkKeys.showing("main:", SHOP, "events:", EVENT));
-        type(steps.get(steps.size() - 1).text());
+        ManualRestore.PLAN.upTo(ManualRestore.APPLY).forEach(step -> type(step.text()));
+        type(
+                ManualRestore.START_QUORUM.block().text(),
+                "main: revision ...",
+                "WARNING: the revision is lower than before the stop. ...",
+                "events: revision ...");
+        type("(ETCD=events; on_any_node etcdctl get " + EVENT + ")", "second");
+        ManualRestore.REST.upTo(ManualRestore.START_ALL).forEach(step -> type(step.text()));
     }
 
     private void follow(String name, String incident) throws Exception {
@@ -121,12 +120,12 @@ class RunbookSequencesTest {
 
     @Test
     void a_restore_is_rolled_back_and_repeated_without_losing_a_write() throws Exception {
-        List<Block> restore = section("manual-restore", "Procedure");
         blocks.addAll(section("manual-restore", "Diagnosis"));
-        blocks.addAll(restore.subList(0, restore.size() - 1));
+        blocks.addAll(ManualRestore.VALUES.upTo(ManualRestore.READ_LAST_KEY));
         blocks.addAll(section("roll-back-a-restore", "Procedure"));
         type("./jbang verify-quorum-volumes | jq -r .outcome", "lost");
-        blocks.addAll(restore.subList(2, restore.size()));
+        type(ManualRestore.NAME_PRINTED_SET);
+        blocks.addAll(ManualRestore.REVIEW.upTo(ManualRestore.START_ALL));
         blocks.addAll(section("manual-restore", "Verification"));
         type("grep -Eiq 'applying snapshot' \"$PRACTICE_LOGS\"/*-main.log");
         type("unset SAVED");
@@ -140,6 +139,7 @@ class RunbookSequencesTest {
     void members_that_are_one_write_behind_catch_up_from_the_log() throws Exception {
         type(". runbooks/commands.sh && . tests/rehearsal/incidents/.incident");
         type("./jbang snapshot-all --quiet && etcdctl put " + TOO_LATE + " kept && lose b c");
+        type(ManualRestore.NAME_PRINTED_SET);
         restoreByHand("ETCDS=main", false);
         type(
                 "on_nodes 'etcdctl get --print-value-only " + TOO_LATE + "' $(nodes) | xargs",
@@ -150,6 +150,7 @@ class RunbookSequencesTest {
     @Test
     void events_is_restored_by_the_same_procedure() throws Exception {
         type(". runbooks/commands.sh");
+        type(ManualRestore.NAME_PRINTED_SET);
         restoreByHand("export KOPS_CLUSTER_NAME=k8s.mycompany.tld ETCDS=events", false);
         blocks.addAll(section("manual-restore", "Verification"));
         follow("events", "tests/rehearsal/incidents/events-lost.sh");

@@ -156,7 +156,7 @@ class RunbookTest {
         a_page_shows_what_it_says(part.with(part.incident(), blocks));
     }
 
-    /** The newest snapshot of b is ruined too, so the last step is refused. */
+    /** The newest snapshot of b is ruined too, so step 5 is refused. */
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("failedVolumes")
     void the_same_blocks_replace_volumes_that_ec2_does_not_mark(RunbookPage.Part part)
@@ -170,6 +170,7 @@ class RunbookTest {
                         .showing("VOLUME_UNUSABLE DATA_UNFIT", probed, "main has NO quorum")
                         .exiting(21));
         blocks.addAll(manualRestore("FAILED='--failed vol-08b858d7fb31c3f5f'"));
+        blocks.remove(blocks.size() - 1);
         RunbookPage.Block rest = blocks.remove(blocks.size() - 1);
         blocks.add(rest.showing("error MEMBER_DAMAGED ...").exiting(20));
         blocks.add(RunbookPage.Block.of("start_api_servers $(nodes)"));
@@ -177,18 +178,21 @@ class RunbookTest {
         a_page_shows_what_it_says(part.with(part.incident().replace("in-error", "ruined"), blocks));
     }
 
-    /** Step 1 is skipped, and step 2 may choose another snapshot set than the page shows. */
+    /** Step 1 is skipped, and step 2 may name another snapshot set than the page shows. */
     private static List<RunbookPage.Block> manualRestore(String failed) {
-        List<RunbookPage.Block> steps =
-                new ArrayList<>(
-                        RunbookPage.read("runbooks/manual-restore.md").section("Procedure"));
-        steps.set(1, RunbookPage.Block.of(failed));
-        steps.set(
-                2,
-                steps.get(2)
+        List<RunbookPage.Block> steps = new ArrayList<>();
+        steps.add(ManualRestore.VALUES.block());
+        steps.add(RunbookPage.Block.of(failed));
+        steps.add(RunbookPage.Block.of(ManualRestore.NAME_PRINTED_SET));
+        steps.add(
+                ManualRestore.REVIEW
+                        .block()
                         .showing(
                                 "Recovery point Survivor a, ...",
                                 "Retires the main volumes of b, c"));
+        steps.addAll(ManualRestore.STOP.upTo(ManualRestore.APPLY));
+        steps.add(ManualRestore.START_QUORUM.block().showing("Before the stop: revision ..."));
+        steps.addAll(ManualRestore.READ_LAST_KEY.upTo(ManualRestore.START_ALL));
         return steps;
     }
 

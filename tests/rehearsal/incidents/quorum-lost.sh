@@ -4,4 +4,5 @@
 set -eu
 . tests/rehearsal/incidents/.incident
 write_around_a_set
+renew_lease
 lose b c
