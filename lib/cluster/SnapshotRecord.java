@@ -101,14 +101,20 @@ public record SnapshotRecord(
         return tag(snapshot.tags(), OwnTags.SOURCE_VOLUME).orElse(snapshot.volume());
     }
 
-    /** A copy records the zone that copy-snapshots chose, not one in which the member has run. */
+    /** The zone of a copy need not be one in which the member has run. */
     public static boolean isZoneGuessed(Snapshot snapshot) {
         return isCopy(snapshot);
     }
 
-    /** Whether copy-snapshots created it. */
+    /** Whoever has made it. */
     public static boolean isCopy(Snapshot snapshot) {
-        return snapshot.tags().containsKey(OwnTags.COPY_OF);
+        Map<String, String> tags = snapshot.tags();
+        return snapshot.volume().equals(OF_COPY) || tags.containsKey(OwnTags.COPY_OF) || tags.containsKey(OwnTags.SOURCE_START_AT);
+    }
+
+    /** Whether it is a copy that copy-snapshots has not made. */
+    public static boolean isCopyByOthers(Snapshot snapshot) {
+        return snapshot.volume().equals(OF_COPY) && !snapshot.tags().containsKey(OwnTags.COPY_OF);
     }
 
     /** Of the data, by what was recorded. */
@@ -129,17 +135,26 @@ public record SnapshotRecord(
 
     /** The moment of the data: as copy-snapshots recorded it, else the StartTime of EC2. */
     public static Instant startAt(Map<String, String> tags, Instant startTime) {
+        return sourceStartAt(tags).filter(at -> at.isBefore(startTime)).orElse(startTime);
+    }
+
+    /** The same for a copy, which somebody else may have made from the original. */
+    public static Instant startAtOfCopy(Map<String, String> tags, Instant copiedAt) {
+        return sourceStartAt(tags).or(() -> CopiedTags.runTime(tags)).filter(at -> at.isBefore(copiedAt)).orElse(copiedAt);
+    }
+
+    private static Optional<Instant> sourceStartAt(Map<String, String> tags) {
         try {
-            return tag(tags, OwnTags.SOURCE_START_AT).map(Instant::parse).filter(at -> at.isBefore(startTime)).orElse(startTime);
+            return tag(tags, OwnTags.SOURCE_START_AT).map(Instant::parse);
         } catch (DateTimeParseException malformed) {
-            return startTime;
+            return Optional.empty();
         }
     }
 
     /** Whether the snapshot is a copy without a record of the moment of its data, which is before the StartTime of the copy. */
     public static boolean hidesItsAge(Snapshot snapshot) {
-        return snapshot.volume().equals(OF_COPY)
-                && startAt(snapshot.tags(), Instant.MAX).equals(Instant.MAX);
+        return snapshot.volume().equals(OF_COPY) && sourceStartAt(snapshot.tags()).isEmpty()
+                && !CopiedTags.runTime(snapshot.tags()).equals(Optional.of(snapshot.startAt()));
     }
 
     public static boolean isOfSet(Snapshot snapshot, String set, String cluster) {

@@ -43,6 +43,7 @@ import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
 import software.amazon.awssdk.services.ec2.model.VolumeStatusItem;
 import cluster.Clusters;
+import cluster.CopiedTags;
 import cluster.EtcdTag;
 import cluster.LiveTags;
 import cluster.OwnTags;
@@ -687,8 +688,8 @@ public final class Ec2Queries implements ClusterSearch {
         return described(doing, page -> false, filters);
     }
 
-    private static Page<Snapshot> page(DescribeSnapshotsResponse reply) {
-        return new Page<>(reply.snapshots().stream().map(Ec2Queries::snapshot).toList(), reply.nextToken());
+    private Page<Snapshot> page(DescribeSnapshotsResponse reply) {
+        return new Page<>(reply.snapshots().stream().map(this::snapshot).toList(), reply.nextToken());
     }
 
     /** @param isEnough whether the pages up to this one tell all that is asked */
@@ -756,11 +757,14 @@ public final class Ec2Queries implements ClusterSearch {
                 tags(i.tags()), i.launchTime() == null ? Instant.MAX : i.launchTime());
     }
 
-    static Snapshot snapshot(software.amazon.awssdk.services.ec2.model.Snapshot s) {
+    private Snapshot snapshot(software.amazon.awssdk.services.ec2.model.Snapshot s) {
+        boolean isCopy = SnapshotRecord.OF_COPY.equals(s.volumeId());
+        Map<String, String> tags = isCopy ? CopiedTags.corrected(tags(s.tags()), text(s.description()), region) : tags(s.tags());
+        Instant start = present(s.startTime(), "startTime");
         return new Snapshot(present(s.snapshotId(), "snapshotId"), text(s.volumeId()), text(s.stateAsString()),
-                percent(s.progress()), SnapshotRecord.startAt(tags(s.tags()), present(s.startTime(), "startTime")),
+                percent(s.progress()), isCopy ? SnapshotRecord.startAtOfCopy(tags, start) : SnapshotRecord.startAt(tags, start),
                 number(s.volumeSize()), Boolean.TRUE.equals(s.encrypted()), text(s.kmsKeyId()),
-                s.storageTier() == null ? "standard" : s.storageTierAsString(), text(s.ownerId()), tags(s.tags()),
+                s.storageTier() == null ? "standard" : s.storageTierAsString(), text(s.ownerId()), tags,
                 text(s.stateMessage()));
     }
 

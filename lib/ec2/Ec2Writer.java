@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import cluster.CopiedTags;
 import cluster.Snapshot;
 import cluster.VolumeRequest;
 import process.Stop;
@@ -85,7 +86,7 @@ public final class Ec2Writer {
         return made("copying " + snapshot + " from " + region, () -> present(ec2.copySnapshot(r -> r.sourceRegion(region)
                 .sourceSnapshotId(snapshot).destinationRegion(connection.region()) // else the SDK looks for it in the endpoint's name
                 .encrypted(true).kmsKeyId(key.orElse(null))
-                .completionDurationMinutes(orNull(minutes)).description("copy of " + snapshot + " of " + region)
+                .completionDurationMinutes(orNull(minutes)).description(CopiedTags.description(region, snapshot))
                 .tagSpecifications(onSnapshot(tags))).snapshotId(), "snapshotId"));
     }
 

@@ -3,6 +3,7 @@ package inventory;
 import cluster.Facts;
 import cluster.OwnTags;
 import cluster.Snapshot;
+import cluster.SnapshotRecord;
 import cluster.Volume;
 
 import sets.SnapshotSet;
@@ -11,12 +12,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Recognises the snapshots that copy-snapshots created. */
+/** Tells a backup region, which has copies of snapshot sets, from the region of the cluster. */
 public final class Copies {
     private Copies() {}
 
     public static boolean isCopy(Snapshot snapshot) {
-        return snapshot.tags().containsKey(OwnTags.SOURCE_START_AT);
+        return SnapshotRecord.isCopy(snapshot);
     }
 
     public static boolean isCopy(SnapshotSet set) {

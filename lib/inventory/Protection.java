@@ -59,7 +59,9 @@ public record Protection(Kind kind, String brief, String detail) {
     private static List<Protection> of(Snapshot snapshot, Facts facts, Holds holds) {
         String id = snapshot.id();
         List<Protection> all = new ArrayList<>();
-        if (!SnapshotRecord.isOwn(snapshot) || SnapshotRecord.hidesItsAge(snapshot)) {
+        if (!SnapshotRecord.isOwn(snapshot)
+                || SnapshotRecord.hidesItsAge(snapshot)
+                || SnapshotRecord.isCopyByOthers(snapshot)) {
             all.add(
                     new Protection(
                             Kind.OTHER_TOOL, "other tool", id + " was not taken by snapshot-all"));

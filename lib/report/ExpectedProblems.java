@@ -1,11 +1,11 @@
 package report;
 
 import cluster.EtcdCluster;
-import cluster.OwnTags;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
 import cluster.Reason;
+import cluster.SnapshotRecord;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -70,7 +70,7 @@ record ExpectedProblems(Report report) {
     private boolean usesCopies() {
         return report.sets().all().stream()
                 .flatMap(set -> set.snapshots().stream())
-                .anyMatch(snapshot -> snapshot.tags().containsKey(OwnTags.COPY_OF));
+                .anyMatch(SnapshotRecord::isCopy);
     }
 
     private boolean isUsed(String snapshot) {

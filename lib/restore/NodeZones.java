@@ -58,7 +58,7 @@ final class NodeZones {
                 .or(() -> Optional.ofNullable(sources.get(member)).flatMap(this::sinceSnapshot));
     }
 
-    /** Whether the zone is only a guess of copy-snapshots, and all nodes are in other zones. */
+    /** Whether the zone is only a guess for a copy, and all nodes are in other zones. */
     boolean isWrongGuess(MemberSource source) {
         boolean hasAllNodes = facts.nodes(ledger.cluster()).size() >= sources.size();
         return source.snapshot().filter(SnapshotRecord::isZoneGuessed).isPresent()

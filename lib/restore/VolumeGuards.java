@@ -274,7 +274,7 @@ final class VolumeGuards {
             refuse(
                     ProblemCode.ZONE_UNKNOWN,
                     source.member(),
-                    "copy-snapshots chose "
+                    "the copied snapshot suggests "
                             + source.zone()
                             + " for member "
                             + source.member()

@@ -94,7 +94,12 @@ public record VolumeSpec(
         VolumeSettings otherwise =
                 template.map(VolumeSettings::of).orElse(new VolumeSettings(0, "gp3", 0, 0));
         boolean isRecordedType = requested.type.orElse(recorded.type()).equals(recorded.type());
-        String key = key(snapshot, isRecorded ? Optional.empty() : template);
+        // Not the tag kms-key, which a copy under another key may have inherited.
+        String key =
+                template.filter(any -> !isRecorded)
+                        .map(Volume::kmsKey)
+                        .filter(own -> !own.isEmpty())
+                        .orElse(snapshot.kmsKey());
         return create(
                 zone,
                 requested.applyTo(
@@ -102,14 +107,6 @@ public record VolumeSpec(
                 snapshot.encrypted() || !key.isEmpty(),
                 key,
                 snapshot.id());
-    }
-
-    private static String key(Snapshot snapshot, Optional<Volume> template) {
-        if (snapshot.tags().containsKey(OwnTags.KMS_KEY)) {
-            return snapshot.tags().get(OwnTags.KMS_KEY);
-        }
-        String templateKey = template.map(Volume::kmsKey).orElse("");
-        return templateKey.isEmpty() ? snapshot.kmsKey() : templateKey;
     }
 
     /** An empty volume like another one, or with kops' own defaults if none is left. */

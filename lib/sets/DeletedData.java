@@ -98,18 +98,13 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
                 SnapshotRecord.of(snapshot).membership().ifPresent(of -> {
                     owners.putIfAbsent(volume, of);
                     partlyKept.add(of.etcd() + " " + setOf(snapshot));
-                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !isCopyByAnyTool(snapshot)) {
+                    if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !SnapshotRecord.isCopy(snapshot)) {
                         latest.merge(of, snapshot.startAt(), (one, other) -> one.isAfter(other) ? one : other);
                     }
                 });
             }
             judged.forEach(etcd -> etcd.claimsOfMembers().forEach(claim ->
                     owners.putIfAbsent(claim.volume().id(), new Membership(etcd.etcd(), claim.member()))));
-        }
-
-        /** After a failover, copies of the old region's cluster may go on arriving, and not only from copy-snapshots. */
-        private static boolean isCopyByAnyTool(Snapshot snapshot) {
-            return snapshot.tags().containsKey(OwnTags.SOURCE_START_AT) || SnapshotRecord.hidesItsAge(snapshot);
         }
 
         private static String setOf(Snapshot snapshot) {

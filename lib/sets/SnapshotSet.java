@@ -49,9 +49,10 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         }
     }
 
-    /** Of several snapshots of one volume in the set, the one that stands: not failed, then the earliest. */
+    /** Of several snapshots of one volume in the set, the one that stands: not failed, not copied by somebody else, then the earliest. */
     public SnapshotSet {
-        Comparator<Part> soundFirst = Comparator.comparing(p -> p.snapshot.isFailed());
+        Comparator<Part> soundFirst = Comparator.<Part, Boolean>comparing(p -> p.snapshot.isFailed())
+                .thenComparing(p -> SnapshotRecord.isCopyByOthers(p.snapshot));
         Comparator<Part> byTime = Comparator.comparing(p -> p.snapshot.startAt());
         Comparator<Part> byId = Comparator.comparing(p -> p.snapshot.id());
         Map<String, Part> standing = new LinkedHashMap<>();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 import cluster.Snapshot;
 import cluster.Plan;
@@ -53,7 +54,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
             }
         }
         warnings.addAll(Labels.marksLeftOut(sourceTags));
-        return new CopyPlan(new Plan(changes), tags, refusals(from, to, there), warnings);
+        return new CopyPlan(new Plan(changes), tags, refusals(sets, from, to, there), warnings);
     }
 
     /** @param isAccepted whether these parts are copied as far as possible, instead of refusing the set */
@@ -112,6 +113,9 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         recorded.keySet().removeIf(key -> key.startsWith("aws:") || key.equals(OwnTags.KMS_KEY));
         recorded.putAll(Map.of(OwnTags.COPY_OF, from + "/" + source.id(), OwnTags.SOURCE_START_AT, source.startAt().toString(),
                 OwnTags.SOURCE_VOLUME, SnapshotRecord.sourceVolume(source), OwnTags.ZONE, zone));
+        if (SnapshotRecord.hidesItsAge(source)) {
+            recorded.remove(OwnTags.SOURCE_START_AT);
+        }
         Map<String, String> tags = new LinkedHashMap<>(recorded);
         tags.keySet().removeIf(Labels::isLabel);
         tags.putAll(labels);
@@ -119,9 +123,11 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         return tags;
     }
 
-    private static List<Problem> refusals(String from, String to, List<Snapshot> there) {
+    private static List<Problem> refusals(List<SnapshotSet> sets, String from, String to, List<Snapshot> there) {
+        Predicate<Snapshot> isOfSameSet = s -> SnapshotRecord.isCopyByOthers(s)
+                && sets.stream().anyMatch(set -> set.partOf(SnapshotRecord.sourceVolume(s)).isPresent());
         List<Problem> refusals = new ArrayList<>();
-        there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/")).findFirst()
+        there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/")).filter(isOfSameSet.negate()).findFirst()
                 .ifPresent(other -> refusals.add(Problem.error(ProblemCode.OTHER_SET, other.id(), to
                         + " has a snapshot set with this name that is not a copy of the one in " + from, ProblemCode.OTHER_SET.remedy())));
         return refusals;

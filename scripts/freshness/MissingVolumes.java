@@ -2,6 +2,7 @@ package scripts.freshness;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
+import cluster.Facts;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -51,7 +52,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
         Optional<Snapshot> copy = Copies.newestIfCopy(cluster.snapshots());
         if (!hasMembers && copy.isPresent()) {
             adviseNewCopy(copy.get());
-        } else if (hasMembers || hasUnselectedVolumes) {
+        } else if (hasMembers || hasUnselectedVolumes || hasNodes()) {
             gone.forEach(this::adviseOnEtcd);
         } else {
             String prune =
@@ -63,6 +64,11 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
                                     "--deleted-cluster");
             adviseIfRemoved("the cluster", prune);
         }
+    }
+
+    private boolean hasNodes() {
+        Facts facts = ops.session().queries().withNodes(cluster.index().facts());
+        return !facts.nodes(cluster.name()).isEmpty();
     }
 
     /**

@@ -3,7 +3,6 @@ package scripts.retention;
 import change.PlanOptions;
 
 import cluster.Clusters;
-import cluster.CommandWords;
 import cluster.Facts;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -73,9 +72,9 @@ public final class DeletedCluster implements PruningCase {
         Optional<String> trace = Clusters.traces(current, cluster).stream().findFirst();
         if (trace.isPresent()) {
             String why = "the cluster still exists: " + trace.get() + " belongs to " + cluster;
-            String hint =
-                    "to delete its remaining resources: kops delete cluster "
-                            + CommandWords.quoted(cluster);
+            // kops delete cluster would also remove the IAM roles and DNS records that a cluster of
+            // this name uses in another region.
+            String hint = "run verify-quorum-volumes, which shows what is left of it";
             refusals.add(Problem.error(ProblemCode.QUORUM_IN_DOUBT, trace.get(), why, hint));
         }
         if (plan.isYes() && !plan.isNamed()) {

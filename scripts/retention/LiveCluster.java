@@ -38,7 +38,9 @@ public final class LiveCluster implements PruningCase {
             Duration maxAge) {
         ops.names().clusters(seen);
         if (!QuorumJudgement.clusters(seen).contains(ops.namedCluster())) {
-            throw snapshots.isEmpty() ? ops.names().refuseForWantOfVolumes() : refuseLastCopy(ops);
+            throw snapshots.isEmpty()
+                    ? ops.names().refuseForWantOfVolumes()
+                    : refuseLastCopy(ops, seen);
         }
         return new LiveCluster(
                 RetentionInputs.ofRunningCluster(ops, seen, snapshots, keep, stores), maxAge);
@@ -48,14 +50,19 @@ public final class LiveCluster implements PruningCase {
      * The cluster may have been deleted by mistake, so only --deleted-cluster deletes its snapshot
      * sets.
      */
-    private static Foreseen refuseLastCopy(Context ops) {
+    private static Foreseen refuseLastCopy(Context ops, Facts seen) {
         String cluster = ops.namedCluster();
-        List<String> words = List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster");
-        String deleteAll = ops.commands().of(words, ops.invocation().safetyOptions());
-        ops.report().next(deleteAll);
         String why =
                 cluster
                         + " has snapshot sets but no volumes. They may be the only copy of its data";
+        if (!ops.session().queries().withNodes(seen).nodes(cluster).isEmpty()) {
+            String hint = "it still has nodes. Run verify-quorum-volumes";
+            Problem lost = Problem.error(ProblemCode.CLUSTER_GONE, cluster, why, hint);
+            return ops.refuse(List.of(lost), ops.commands().verify(cluster));
+        }
+        List<String> words = List.of("prune-snapshots", "--cluster", cluster, "--deleted-cluster");
+        String deleteAll = ops.commands().of(words, ops.invocation().safetyOptions());
+        ops.report().next(deleteAll);
         String hint = "if it was deleted intentionally: " + deleteAll;
         Problem gone = Problem.error(ProblemCode.CLUSTER_GONE, cluster, why, hint);
         return ops.refuse(List.of(gone), deleteAll);

@@ -47,7 +47,12 @@ public final class RetentionPlanner {
             List<EtcdCluster> judged,
             List<Snapshot> snapshots,
             Protection.Holds holds,
-            Set<String> unusable) {}
+            Set<String> unusable) {
+        /** Somebody else's copies are not ours to delete, and may go at any time. */
+        public Seen {
+            snapshots = snapshots.stream().filter(s -> !SnapshotRecord.isCopyByOthers(s)).toList();
+        }
+    }
 
     private final Policy policy;
     private final String cluster;

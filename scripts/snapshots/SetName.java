@@ -128,7 +128,9 @@ final class SetName {
             Snapshot snapshot, List<EtcdCluster> etcds, List<Volume> volumes) {
         String etcd = SnapshotRecord.of(snapshot).etcd().orElse("");
         return etcds.stream().map(EtcdCluster::etcd).anyMatch(etcd::equals)
-                && volumes.stream().map(Volume::id).noneMatch(snapshot.volume()::equals);
+                && volumes.stream()
+                        .map(Volume::id)
+                        .noneMatch(SnapshotRecord.sourceVolume(snapshot)::equals);
     }
 
     private void mustBeRecent(String cluster, List<Snapshot> set) {

@@ -349,7 +349,7 @@ class RestoreVolumeTest {
     }
 
     @Test
-    void volumes_of_a_copied_set_have_the_recorded_key() throws Exception {
+    void volumes_of_a_copied_set_have_the_key_of_the_copy() throws Exception {
         World lost = RestoreFixture.quorumLost();
         try (RestoreFixture account = RestoreFixture.start(lost)) {
             for (World.Snapshot s : lost.snapshots()) {
@@ -362,7 +362,7 @@ class RestoreVolumeTest {
                     && s.kmsKeyId().endsWith("alias/aws/ebs")), account.cloud().snapshots()::toString);
             account.restoreS1().mustEnd("done", 0);
             assertEquals(2, account.made().size());
-            account.made().forEach(v -> assertEquals(Worlds.kmsKey("eu-central-1"), v.kmsKeyId()));
+            account.made().forEach(v -> assertTrue(v.kmsKeyId().endsWith("alias/aws/ebs"), v::toString));
         }
     }
 
