@@ -22,6 +22,7 @@ import cluster.Clusters;
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.LeftBehind;
 import cluster.Plural;
 import cluster.Problem;
 import cluster.QuorumJudgement;
@@ -111,7 +112,8 @@ public final class ListSnapshots extends ReportingCommand {
         List<Backup> backups = new ArrayList<>();
         for (String name : clusters) {
             Facts facts = ops.session().queries().withAllOf(List.of(name), region);
-            List<Backup> found = backups(name, facts, locked);
+            LeftBehind.warnings(facts, List.of(name)).forEach(ops.report()::add);
+            List<Backup> found = backups(name, LeftBehind.without(facts), locked);
             if (found.isEmpty()) {
                 ops.names().mustHaveTrace(facts, name);
                 ops.report().next(ops.commands().of("snapshot-all", "--cluster", name));

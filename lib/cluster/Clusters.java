@@ -50,7 +50,7 @@ public final class Clusters {
         memberSnapshots = new HashMap<>();
         named = new HashMap<>();
         recorded = new Recorded();
-        for (Snapshot snapshot : facts.snapshots().values()) {
+        for (Snapshot snapshot : LeftBehind.without(facts).snapshots().values()) {
             saw(snapshot.startAt());
             SnapshotRecord record = SnapshotRecord.of(snapshot);
             record.cluster().ifPresent(c -> records.computeIfAbsent(c, key -> new ArrayList<>()).add(snapshot));

@@ -76,7 +76,7 @@ public final class NewerData {
             return;
         }
         String because = "the snapshot is from a lost volume";
-        facts.snapshots().values().stream()
+        LeftBehind.without(facts).snapshots().values().stream()
                 .filter(snapshot -> isOfSuccessor(snapshot, claim))
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id))
                 .filter(newest -> !newest.tags().containsKey(OwnTags.GIVEN_UP))

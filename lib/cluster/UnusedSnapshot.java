@@ -33,7 +33,7 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                         byZone.thenComparing(claim -> !claim.volume().snapshot().isEmpty())
                                 .thenComparing(claim -> dataTime(claim, facts)));
         List<Snapshot> ofLost =
-                facts.snapshots().values().stream()
+                LeftBehind.without(facts).snapshots().values().stream()
                         .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest, facts)))
                         .filter(snapshot -> isOfLostVolume(snapshot, usable, etcd, facts))
                         .toList();

@@ -8,6 +8,7 @@ import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
+import cluster.LeftBehind;
 import cluster.Problem;
 import cluster.Problem.Severity;
 import cluster.ProblemCode;
@@ -112,6 +113,7 @@ public record ClusterStateLoader(
 
     private List<ClusterState> complete(
             Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
+        LeftBehind.warnings(listed, clusters).forEach(report::add);
         Facts facts = withVolumeAndKeyStates(listed, clusters);
         facts = contents.withContents(facts, clusters, scope.etcds(), session.search());
         return withStores(new Clusters(facts), clusters, stateStore);

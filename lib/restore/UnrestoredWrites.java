@@ -5,6 +5,7 @@ import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Ledger;
+import cluster.LeftBehind;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Snapshot;
@@ -100,7 +101,8 @@ final class UnrestoredWrites {
             byVolume.put(
                     SnapshotRecord.sourceVolume(snapshot), warning(snapshot.id(), "the snapshot"));
         }
-        List<Snapshot> oldestFirst = new ArrayList<>(facts.snapshots().values());
+        List<Snapshot> oldestFirst =
+                new ArrayList<>(LeftBehind.without(facts).snapshots().values());
         oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
         oldestFirst.removeAll(set.snapshots());
         for (Snapshot snapshot : oldestFirst) {

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import cluster.Facts;
+import cluster.LeftBehind;
 import cluster.OwnTags;
 import cluster.Restores;
 import cluster.Snapshot;
@@ -72,16 +73,18 @@ public final class SnapshotSets {
      * @param named the set that somebody asks for. It is there even if another snapshot looks like the newest by now
      */
     public static List<SnapshotSet> withOtherTools(String cluster, Facts facts, Optional<String> named) {
-        Collection<Snapshot> snapshots = facts.snapshots().values();
-        List<SnapshotSet> sets = of(cluster, List.copyOf(snapshots));
-        List<SnapshotSet> all = new ArrayList<>();
-        new OtherTools(cluster, sets, snapshots, facts).newest()
-                .ifPresent(newest -> all.addAll(upTo(newest, cluster, snapshots, facts)));
         Set<String> begun = new TreeSet<>();
         named.ifPresent(begun::add);
         for (Volume volume : facts.volumes()) {
             volume.tag(OwnTags.RUN).map(Restores::source).ifPresent(begun::add);
         }
+        List<Snapshot> ignored = LeftBehind.in(facts).stream()
+                .filter(copy -> !begun.contains(copy.tags().getOrDefault(OwnTags.SET, ""))).toList();
+        Collection<Snapshot> snapshots = (ignored.isEmpty() ? facts : facts.withoutSnapshots(ignored)).snapshots().values();
+        List<SnapshotSet> sets = of(cluster, List.copyOf(snapshots));
+        List<SnapshotSet> all = new ArrayList<>();
+        new OtherTools(cluster, sets, snapshots, facts).newest()
+                .ifPresent(newest -> all.addAll(upTo(newest, cluster, snapshots, facts)));
         for (Snapshot snapshot : snapshots) {
             if (begun.contains(snapshot.id()) && all.stream().noneMatch(set -> set.set().equals(snapshot.id()))) {
                 all.addAll(upTo(snapshot, cluster, snapshots, facts));

@@ -4,6 +4,7 @@ import aws.KeyStates;
 
 import cluster.Clusters;
 import cluster.Facts;
+import cluster.LeftBehind;
 import cluster.Snapshot;
 
 import command.Context;
@@ -45,7 +46,10 @@ public record Survey(
     public static Survey read(Context ops, Duration maxAge) {
         Optional<String> named = ops.scope().cluster();
         Facts seen = ops.session().queries().volumesAndNodes();
-        List<Snapshot> snapshots = ops.session().queries().snapshotsOfSets(named);
+        List<Snapshot> snapshots = new ArrayList<>(ops.session().queries().snapshotsOfSets(named));
+        Facts all = seen.withSnapshots(snapshots);
+        LeftBehind.warnings(all, ops.scope().clusters(seen)).forEach(ops.report()::add);
+        snapshots.removeAll(Set.copyOf(LeftBehind.in(all)));
         Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
         Clusters index = new Clusters(seen.withSnapshots(snapshots));
         Instant now = ops.now();
