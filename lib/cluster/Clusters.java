@@ -437,6 +437,7 @@ public final class Clusters {
         }
         VolumeName.currentOrStashed(v).map(VolumeName::cluster).ifPresent(named::add);
         named.replaceAll(Characters::trimmed);
+        named.removeIf(String::isEmpty); // as on our snapshots, whose tags a volume may have inherited
         return named;
     }
 

@@ -29,9 +29,19 @@ public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {
             }
         }
         live.forEach(wanted::put);
+        hideFromCluster(wanted);
         wanted.putAll(rest);
         List<String> leftOut = Labels.trim(wanted, Labels.MOST_TAGS - KEPT_FREE);
         return new SnapshotTags(wanted, leftOut);
+    }
+
+    /**
+     * With snapshotController, kops lets the cluster delete every snapshot whose KubernetesCluster tag names it (v1.36.2,
+     * iam_builder.go, addSnapshotPermissions). The tag is emptied, because EC2 copies it from the volume, and our policies allow no
+     * DeleteTags on snapshots.
+     */
+    public static void hideFromCluster(Map<String, String> tags) {
+        tags.replace(LiveTags.KUBERNETES_CLUSTER, "");
     }
 
     /** How many labels do not fit. */

@@ -16,6 +16,7 @@ import cluster.Problem;
 import cluster.ProblemCode;
 import sets.Labels;
 import sets.SnapshotSet;
+import sets.SnapshotTags;
 import cluster.OwnTags;
 import cluster.SnapshotRecord;
 
@@ -113,6 +114,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         recorded.keySet().removeIf(key -> key.startsWith("aws:") || key.equals(OwnTags.KMS_KEY));
         recorded.putAll(Map.of(OwnTags.COPY_OF, from + "/" + source.id(), OwnTags.SOURCE_START_AT, source.startAt().toString(),
                 OwnTags.SOURCE_VOLUME, SnapshotRecord.sourceVolume(source), OwnTags.ZONE, zone));
+        SnapshotTags.hideFromCluster(recorded);
         if (SnapshotRecord.hidesItsAge(source)) {
             recorded.remove(OwnTags.SOURCE_START_AT);
         }

@@ -233,7 +233,7 @@ class TagsAndSetsTablesTest {
                 Map.entry("etcd-ops/members", "a,b"), Map.entry("etcd-ops/zone", "zone"),
                 Map.entry("etcd-ops/source-volume", "vol-1"), Map.entry("etcd-ops/volume-type", "gp3"),
                 Map.entry("etcd-ops/size-gib", "20"), Map.entry("etcd-ops/iops", "3000"), Map.entry("etcd-ops/kms-key", "key"),
-                Map.entry("k8s.io/etcd/main", "a/a,b"), Map.entry("KubernetesCluster", "c.tld")),
+                Map.entry("k8s.io/etcd/main", "a/a,b"), Map.entry("KubernetesCluster", "")),
                 made.wanted().entrySet().stream().filter(e -> !e.getKey().startsWith("label-"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         assertEquals(Map.of("etcd-ops/set", "s1"), new SnapshotTags(Map.of("etcd-ops/set", "s1", "a", "b"), List.of())

@@ -34,7 +34,7 @@ class ScheduledSnapshotsTest {
 
     /** How many snapshots each cluster has. */
     private static Map<String, Long> byCluster(Cloud cloud) {
-        return cloud.snapshots().stream().collect(Collectors.groupingBy(s -> s.tags().get("KubernetesCluster"), TreeMap::new,
+        return cloud.snapshots().stream().collect(Collectors.groupingBy(s -> s.tags().get("etcd-ops/cluster"), TreeMap::new,
                 Collectors.counting()));
     }
 
