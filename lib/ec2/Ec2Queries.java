@@ -247,9 +247,14 @@ public final class Ec2Queries implements ClusterSearch {
             records.addAll(known.flatMap(one -> recordsAt(doing, TimePrefixes.before(newest), one))
                     .orElseGet(() -> etcdSnapshots().records()));
         }
-        Map<String, Volume> younger = byId(youngerThanTheirCluster(empty, records), Volume::id);
-        records.addAll(inBatches(younger.keySet(), batch -> untilSeenInUse(doing, batch, younger)));
+        records.addAll(untilSeenInUse(youngerThanTheirCluster(empty, records)));
         return records;
+    }
+
+    /** Enough snapshots of these volumes to show which of them were in use. This needs no search of the region. */
+    public List<Snapshot> untilSeenInUse(List<Volume> volumes) {
+        Map<String, Volume> byId = byId(volumes, Volume::id);
+        return inBatches(byId.keySet(), batch -> untilSeenInUse("describing snapshots of etcd volumes in " + region, batch, byId));
     }
 
     /**

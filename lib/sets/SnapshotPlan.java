@@ -66,7 +66,8 @@ public record SnapshotPlan(List<SnapshotCall> calls, List<Source> impossible, Ma
             }
             if (!source.volume().isReadable()) {
                 impossible.add(source);
-            } else if (holder.isEmpty()) {
+            } else if (holder.isEmpty() || source.isMaybeEmpty()) {
+                // Only this call writes all tags at once, so that no interruption leaves a snapshot without maybe-empty.
                 calls.add(new SnapshotCall("", List.of(source), List.of()));
             } else {
                 byInstance.computeIfAbsent(holder.get().id(), id -> new ArrayList<>()).add(source);

@@ -9,6 +9,7 @@ import cluster.Problem;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
+import cluster.Volume;
 
 import command.CommandLines;
 import command.Context;
@@ -33,7 +34,8 @@ import sets.SnapshotSets;
 import store.BackupStores;
 
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The steps of snapshot-all for all selected clusters, and their outcome. */
 public final class SnapshotRun {
@@ -87,17 +90,27 @@ public final class SnapshotRun {
     }
 
     /**
-     * Starts the snapshots that the volumes alone determine. For an unhealthy cluster or a new
-     * empty volume, earlier snapshots decide which volumes belong to the set, and which may be
-     * empty.
+     * Starts the snapshots that do not depend on the search. For an unhealthy cluster or a volume
+     * that was never seen in use, earlier snapshots decide which volumes belong to the set, and
+     * which may be empty.
      */
     public void startHealthyClusters(Facts volumes) {
+        if (request.isDryRun()) {
+            return;
+        }
         Clusters index = new Clusters(volumes);
-        List<String> healthy =
-                ops.scope().clusters(volumes).stream()
-                        .filter(cluster -> needsNoSearch(index, cluster))
-                        .toList();
-        if (request.isDryRun() || healthy.isEmpty()) {
+        List<String> healthy = new ArrayList<>(ops.scope().clusters(volumes));
+        healthy.removeIf(
+                cluster ->
+                        !name.needsNoSearch(index.volumes(cluster))
+                                || !ops.loader().isHealthy(index, cluster));
+        List<Volume> unproven =
+                neverSeenInUse(
+                        healthy.stream()
+                                .flatMap(cluster -> index.volumes(cluster).stream())
+                                .toList());
+        healthy.removeIf(cluster -> !Collections.disjoint(index.volumes(cluster), unproven));
+        if (healthy.isEmpty()) {
             return;
         }
         ops.names().clusters(volumes);
@@ -105,17 +118,19 @@ public final class SnapshotRun {
         report.sets().replace(sets()); // Ctrl-C does not wait for the search.
     }
 
-    private boolean needsNoSearch(Clusters index, String cluster) {
-        Instant since = report.startedAt().minus(SnapshotRecord.SETTLED);
-        boolean mayBeEmpty =
-                index.volumes(cluster).stream()
-                        .anyMatch(
-                                volume ->
-                                        volume.snapshot().isEmpty()
-                                                && volume.createdAt().isAfter(since));
-        return !mayBeEmpty
-                && name.needsNoSearch(index.volumes(cluster))
-                && ops.loader().isHealthy(index, cluster);
+    /** Those that were created empty, and of which no snapshot shows that they were filled. */
+    private List<Volume> neverSeenInUse(List<Volume> volumes) {
+        List<Volume> empty =
+                volumes.stream().filter(volume -> volume.snapshot().isEmpty()).toList();
+        Map<String, List<Snapshot>> taken =
+                ops.session().queries().untilSeenInUse(empty).stream()
+                        .collect(Collectors.groupingBy(Snapshot::volume));
+        return empty.stream()
+                .filter(
+                        volume ->
+                                taken.getOrDefault(volume.id(), List.of()).stream()
+                                        .noneMatch(s -> SnapshotRecord.showsUse(s, volume)))
+                .toList();
     }
 
     /** A cluster whose calls are blocked is left to {@link #finishClusters}. */

@@ -133,7 +133,7 @@ class LargeAccountTest {
 
     @Test
     void a_healthy_cluster_is_snapshotted_before_the_search_and_only_once() {
-        try (Cloud cloud = start(THREE)) {
+        try (Cloud cloud = start(THREE.plus(Worlds.set("before", THREE, daysAgo(1))))) {
             String set = Report.RUN_TIME.format(cloud.clock().now());
             Harness.Ran ran = run(cloud, "snapshot-all --set " + set).mustEnd("done", 0);
             assertEquals(3, searchesBeforeSnapshots(cloud));
@@ -173,9 +173,8 @@ class LargeAccountTest {
 
     /** Only the older snapshot set shows that all volumes were replaced by empty ones. */
     @ParameterizedTest
-    @CsvSource({"1, true", "10, false"})
-    void snapshots_of_recreated_volumes_are_recorded_as_possibly_empty(
-            int daysOld, boolean waitsForSearch) {
+    @CsvSource({"1", "10"})
+    void snapshots_of_recreated_volumes_are_recorded_as_possibly_empty(int daysOld) {
         World recreated =
                 THREE.withVolumes(v -> v.id(Worlds.id("vol", v.id())).createdAt(daysAgo(daysOld)))
                         .plus(Worlds.set("before", THREE, daysAgo(11)));
@@ -183,8 +182,8 @@ class LargeAccountTest {
             cloud.fault(Fault.nth(12, "DescribeSnapshots", Fault.Kind.DENIED));
             String name = Report.RUN_TIME.format(cloud.clock().now());
             run(cloud, "snapshot-all --set " + name).mustEnd("unknown", 22);
+            assertEquals(List.of(), ofSet(cloud.snapshots(), name));
             run(cloud, "snapshot-all --set " + name).mustEnd("degraded", 21);
-            assertEquals(waitsForSearch, searchesBeforeSnapshots(cloud) > PAGES);
             List<World.Snapshot> set = ofSet(cloud.snapshots(), name);
             assertEquals(6, set.size());
             set.forEach(each -> assertEquals("true", each.tags().get("etcd-ops/maybe-empty")));
