@@ -89,7 +89,9 @@ class OtherCopiesTest {
             Specs.mustMatch(
                     Worlds.REGION,
                     key,
-                    cloud.volumes().stream().filter(v -> !v.snapshotId().isEmpty()).toList());
+                    cloud.volumes().stream()
+                            .filter(v -> v.tags().containsKey("etcd-ops/run"))
+                            .toList());
             assertTrue(ran.out().contains("only for a real failover"), ran.shown());
         }
     }

@@ -123,6 +123,7 @@ class SnapshotAllTest {
                     "etcd-ops/volume-type", "gp3", "etcd-ops/source-volume", TruthTable.vol("main", "b")));
             expected.putAll(Map.of("etcd-ops/iops", "3000", "etcd-ops/throughput", "125",
                     "etcd-ops/kms-key", Worlds.kmsKey("eu-central-1")));
+            expected.put("KubernetesCluster", "");
             assertEquals(expected, new TreeMap<>(tagsOfMain(cloud, "b")));
         }
     }
@@ -134,7 +135,9 @@ class SnapshotAllTest {
         World world = Worlds.named(name).withVolume(TruthTable.vol("main", "a"), v -> v.sizeGib(64).type("io1", 3000, 0));
         try (Cloud cloud = cloud(world)) {
             snapshotAll(cloud, "--set", "s1");
-            assertEquals(tagsBySource(List.of(Worlds.set("s1", world, Instant.now()))), tagsBySource(cloud.snapshots()));
+            Map<String, Map<String, String>> expected = tagsBySource(List.of(Worlds.set("s1", world, Instant.now())));
+            expected.values().forEach(tags -> tags.put("KubernetesCluster", "")); // They keep it, as the sets of 0.7.1 do.
+            assertEquals(expected, tagsBySource(cloud.snapshots()));
         }
     }
 
