@@ -50,6 +50,7 @@ import report.Report;
 import restore.Proposal;
 import restore.TagFixes;
 
+import scripts.tags.HandRestoreFollowUp;
 import scripts.tags.Retirement;
 import scripts.tags.TagRepair;
 
@@ -139,11 +140,13 @@ public final class FixTags extends ReportingCommand {
             Proposal proposal = retirement.propose(facts);
             PlanResult result = changes.showOrApplyTags(proposal, retirement::propose, named);
             retirement.reportUndo(proposal, result);
+            HandRestoreFollowUp.report(ops, result);
             return result.outcomeOrThrow();
         }
         TagRepair repair = new TagRepair(ops, facts, byHand);
         PlanResult result = changes.showOrApplyTags(repair.propose(), repair::proposeAgain, named);
         repair.reportEvidenceAndUndo(result);
+        HandRestoreFollowUp.report(ops, result);
         return result.outcomeOrThrow();
     }
 

@@ -108,6 +108,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
         List<EtcdCluster> etcds = check.checkVolumes();
         check.checkBackupStores(etcds);
         check.checkInitialization(etcds);
+        check.checkRestoreByHand(etcds);
         check.checkRecycleBin(etcds);
         check.suggestRecovery(etcds, inspection);
         return etcds;

@@ -1,17 +1,22 @@
 package restore;
 
 import cluster.CommandWords;
+import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.LiveTags;
 import cluster.MemberSpec;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.SnapshotRecord;
+import cluster.Trace;
 import cluster.Volume;
 import cluster.VolumeName;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,9 +29,17 @@ import java.util.stream.Stream;
  *
  * @param id empty until the volume is the member's, so that nobody edits the spec for a plan
  * @param spec empty if the cluster spec was not read
+ * @param isFromCopy whether its snapshot is a copy, so that the restore may be a drill
  */
 public record SpecComparison(
-        VolumeName name, String id, VolumeSpec volume, Optional<MemberSpec> spec) {
+        VolumeName name,
+        String id,
+        VolumeSpec volume,
+        Optional<MemberSpec> spec,
+        boolean isFromCopy) {
+    private static final String NOT_IN_DRILL =
+            ". This is only for a real failover or outage. After a drill, it would make Terraform replace the live volumes";
+
     /** Empty unless kops finds the volume by its Name. */
     public static Optional<SpecComparison> ofMemberVolume(
             Volume volume, String cluster, Facts facts) {
@@ -39,7 +52,41 @@ public record SpecComparison(
                                         name,
                                         volume.id(),
                                         VolumeSpec.of(volume),
-                                        facts.specOf(name.etcd(), name.member())));
+                                        facts.specOf(name.etcd(), name.member()),
+                                        facts.originOf(volume)
+                                                .filter(SnapshotRecord::isCopy)
+                                                .isPresent()));
+    }
+
+    /**
+     * The follow-ups for the members' volumes that somebody has restored by hand. EC2 does not show
+     * whether a volume was imported, so that is mentioned for a week, or until the spec matches.
+     *
+     * @param tagged the volumes that have only just become a member's
+     */
+    public static List<Problem> afterRestoreByHand(
+            List<EtcdCluster> etcds, Facts facts, Set<String> tagged, Instant now) {
+        List<Problem> followUps = new ArrayList<>();
+        for (EtcdCluster etcd : etcds) {
+            for (Volume volume : restoredByHand(etcd)) {
+                boolean isNew =
+                        tagged.contains(volume.id())
+                                || volume.createdAt().plus(SnapshotRecord.SETTLED).isAfter(now);
+                ofMemberVolume(volume, etcd.cluster(), facts)
+                        .filter(comparison -> isNew || !comparison.encryptionEdits().isEmpty())
+                        .ifPresent(comparison -> followUps.addAll(comparison.followUps("new")));
+            }
+        }
+        return followUps;
+    }
+
+    /** Without a quorum, the recovery may still replace them. */
+    private static List<Volume> restoredByHand(EtcdCluster etcd) {
+        return etcd.members().stream()
+                .filter(member -> member.counted() && etcd.counted() >= etcd.quorum())
+                .flatMap(member -> member.volume().stream())
+                .filter(volume -> Trace.of(volume).isRestoredByHand())
+                .toList();
     }
 
     /**
@@ -100,7 +147,7 @@ public record SpecComparison(
                 "Before the next kops update or terraform apply, "
                         + String.join(" and ", encryptionEdits())
                         + " for this member in the cluster spec";
-        return Optional.of(warning(summary.strip(), hint));
+        return Optional.of(warning(summary.strip(), hint + unlessDrill()));
     }
 
     /** A warning about this volume's encryption. Screens merge equal ones of several members. */
@@ -126,7 +173,17 @@ public record SpecComparison(
         String address = CommandWords.quoted(name.inTerraform());
         String commands = "terraform state rm %1$s && terraform import %1$s %2$s";
         return Problem.note(
-                ProblemCode.TERRAFORM, id, summary + caution(), commands.formatted(address, id));
+                ProblemCode.TERRAFORM,
+                id,
+                summary + caution() + unlessDrill(),
+                commands.formatted(address, id));
+    }
+
+    /**
+     * The end of any advice to edit the spec or Terraform's state, which the live cluster may use.
+     */
+    public String unlessDrill() {
+        return isFromCopy ? NOT_IN_DRILL : "";
     }
 
     private String caution() {

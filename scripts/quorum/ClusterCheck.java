@@ -19,6 +19,7 @@ import image.Inspection;
 import report.Report;
 
 import restore.RolledBackData;
+import restore.SpecComparison;
 
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -146,6 +147,11 @@ public final class ClusterCheck {
                         : "the restored volumes are fully loaded";
         String summary = etcd.etcd() + " of " + cluster + ": " + progress;
         return Problem.note(ProblemCode.LAZY_LOAD, etcd.etcd(), summary, "");
+    }
+
+    /** Says what kops and Terraform need after a restore by hand. */
+    public void checkRestoreByHand(List<EtcdCluster> etcds) {
+        SpecComparison.afterRestoreByHand(etcds, facts, Set.of(), ops.now()).forEach(report::add);
     }
 
     /** Lists the Recycle Bin only if a member may lack its data. */

@@ -1,4 +1,5 @@
 //SOURCES DuplicateChoices.java
+//SOURCES HandRestoreFollowUp.java
 //SOURCES Retirement.java
 //SOURCES TagRepair.java
 

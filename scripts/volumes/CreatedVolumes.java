@@ -95,7 +95,9 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
         Optional<MemberSpec> spec =
                 now.specOf(creation.etcd(), creation.member()).or(() -> presumedSpec(creation));
         String id = isTagged(creation) ? creation.resource() : "";
-        return new SpecComparison(name, id, actual(creation), spec);
+        Snapshot source = now.snapshots().get(planned(creation).spec().snapshot());
+        boolean isFromCopy = source != null && SnapshotRecord.isCopy(source);
+        return new SpecComparison(name, id, actual(creation), spec, isFromCopy);
     }
 
     /**
@@ -114,7 +116,7 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
         Optional<String> unusedKey = unusedKey(creation);
         Optional<Problem> differs = comparison.encryptionWarning(unusedKey.orElse(""));
         return differs.or(() -> unusedKey.map(why -> comparison.warning(why, OTHER_KEY)))
-                .or(() -> keyOfCopy(creation, comparison));
+                .or(() -> keyOfCopy(comparison));
     }
 
     /** Why the volume lacks its preferred key. */
@@ -132,14 +134,10 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
         return why.map(reason -> "The KMS key " + key + " is not used, because " + reason + ".");
     }
 
-    /** A copy has the key that copy-snapshots used, which says nothing about the spec. */
-    private Optional<Problem> keyOfCopy(Change creation, SpecComparison comparison) {
-        NewVolume planned = planned(creation);
-        Optional<Snapshot> snapshot =
-                Optional.ofNullable(now.snapshots().get(planned.spec().snapshot()));
-        boolean isCopy = snapshot.filter(SnapshotRecord::isCopy).isPresent();
+    /** The key of a copy says nothing about the spec. */
+    private Optional<Problem> keyOfCopy(SpecComparison comparison) {
         boolean isKeyChosen = comparison.spec().isPresent() || restore.isKeyNamed();
-        if (!isCopy || isKeyChosen) {
+        if (!comparison.isFromCopy() || isKeyChosen) {
             return Optional.empty();
         }
         return Optional.of(
@@ -148,6 +146,7 @@ record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallbac
                                 + " volume's encryption differs from the spec, kops update fails, and"
                                 + " terraform apply replaces the volume with a blank one.",
                         "Add --state-store or --kms-key before the volume is created. Afterwards,"
-                                + " edit encryptedVolume and kmsKeyId in the spec to match it"));
+                                + " edit encryptedVolume and kmsKeyId in the spec to match it"
+                                + comparison.unlessDrill()));
     }
 }

@@ -139,7 +139,7 @@ public final class DecisionsAsText {
             if (change.action() == PlannedChange.Action.CREATE_VOLUME && !change.resource().isEmpty()) {
                 VolumeName name = new VolumeName(change.member(), change.etcd(), Worlds.CLUSTER);
                 VolumeSpec volume = restore.newVolume(change.etcd(), change.member()).spec();
-                SpecComparison comparison = new SpecComparison(name, change.resource(), volume, Optional.empty());
+                SpecComparison comparison = new SpecComparison(name, change.resource(), volume, Optional.empty(), false);
                 text.problems(List.of(comparison.terraformImport("new")));
             }
         }
