@@ -92,7 +92,12 @@ final class RestoreGuards {
         boolean isSeen =
                 QuorumJudgement.clusters(plan.ledger().facts()).contains(cluster)
                         || plan.ledger().restores().traces().stream().anyMatch(Trace::isOfRestore);
-        if (isSeen) {
+        // After a failover, the new nodes confirm the region, and no volume is expected.
+        boolean isFailover =
+                !plan.ledger().facts().runningNodes(cluster).isEmpty()
+                        && plan.request().snapshotsInStage().stream()
+                                .anyMatch(SnapshotRecord::isCopy);
+        if (isSeen || isFailover) {
             return Optional.empty();
         }
         return Optional.of(

@@ -129,7 +129,8 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         Predicate<Snapshot> isOfSameSet = s -> SnapshotRecord.isCopyByOthers(s)
                 && sets.stream().anyMatch(set -> set.partOf(SnapshotRecord.sourceVolume(s)).isPresent());
         List<Problem> refusals = new ArrayList<>();
-        there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/")).filter(isOfSameSet.negate()).findFirst()
+        there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/"))
+                .filter(isOfSameSet.negate()).findFirst()
                 .ifPresent(other -> refusals.add(Problem.error(ProblemCode.OTHER_SET, other.id(), to
                         + " has a snapshot set with this name that is not a copy of the one in " + from, ProblemCode.OTHER_SET.remedy())));
         return refusals;

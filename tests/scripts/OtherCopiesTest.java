@@ -97,6 +97,13 @@ class OtherCopiesTest {
     }
 
     @Test
+    void waiting_nodes_confirm_the_region_of_a_failover() {
+        try (Cloud cloud = SetHistory.start(withoutVolumes(THREE).plus(copied(set(THERE, 9), 8)))) {
+            SetHistory.run(cloud, "restore-volume --yes --set " + name(9)).mustEnd("done", 0);
+        }
+    }
+
+    @Test
     void a_late_copy_of_old_data_is_stale() {
         try (Cloud cloud = SetHistory.start(EMPTY.plus(copied(set(THERE, 168), 1)))) {
             Harness.Ran ran = SetHistory.run(cloud, "verify-snapshots").mustEnd("stale", 20);
