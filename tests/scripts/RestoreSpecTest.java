@@ -50,18 +50,6 @@ class RestoreSpecTest {
         return restore(account.cloud(), words);
     }
 
-    private static World unencrypted(World world) {
-        return world.withVolumes(
-                old -> {
-                    World.Volume plain =
-                            World.Volume.gp3(old.id(), old.zone(), old.sizeGib(), old.createdAt())
-                                    .tags(old.tags());
-                    return old.attachedTo().isEmpty()
-                            ? plain
-                            : plain.attachedTo(old.attachedTo(), old.device());
-                });
-    }
-
     /** The edit is on the screen, above every Terraform command. */
     private static void mustShowBeforeImport(String edit, Harness.Ran ran) {
         String screen = ran.out().replaceAll("\\s+", " ");
@@ -112,7 +100,7 @@ class RestoreSpecTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void a_set_that_predates_encryption_is_restored_encrypted(String kind) {
-        List<World.Volume> made = restoreOfKind(kind, unencrypted(THREE), STORE);
+        List<World.Volume> made = restoreOfKind(kind, Specs.unencrypted(THREE), STORE);
         assertTrue(made.get(0).kmsKeyId().endsWith("alias/aws/ebs"), made::toString);
         Specs.mustMatch(HERE, made.get(0).kmsKeyId(), made);
     }

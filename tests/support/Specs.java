@@ -22,6 +22,35 @@ public final class Specs {
         return withEncryption(world, "encryptedVolume: true\n      kmsKeyId: " + key);
     }
 
+    /** The volumes were created before the spec asked for encryption. */
+    public static World unencrypted(World world) {
+        return world.withVolumes(
+                old -> {
+                    World.Volume plain =
+                            World.Volume.gp3(old.id(), old.zone(), old.sizeGib(), old.createdAt())
+                                    .tags(old.tags());
+                    return old.attachedTo().isEmpty()
+                            ? plain
+                            : plain.attachedTo(old.attachedTo(), old.device());
+                });
+    }
+
+    public static World.Snapshot unencrypted(World.Snapshot old) {
+        return new World.Snapshot(
+                        old.id(),
+                        old.volumeId(),
+                        old.state(),
+                        old.progress(),
+                        old.startAt(),
+                        old.sizeGib(),
+                        false,
+                        "",
+                        old.storageTier(),
+                        old.description(),
+                        old.tags())
+                .untag("etcd-ops/kms-key");
+    }
+
     /** Replaces the line {@code encryptedVolume: true} of every member. */
     public static World withEncryption(World world, String lines) {
         World.StoredObject spec =

@@ -52,6 +52,7 @@ final class Account {
     /** These instances fail their status checks, in addition to those of the settings. */
     Set<String> impaired = Set.of();
     Optional<NewSnapshots> newSnapshots = Optional.empty();
+    final Map<String, String> keyStates = new TreeMap<>();
     final Set<String> deniedSnapshots = new HashSet<>();
     /** Each entry is a zone, a space and a volume type. */
     final Set<String> withoutCapacity = new HashSet<>();
@@ -152,6 +153,10 @@ final class Account {
             each.dueChanges.advanceTo(now);
             each.attachments.advanceTo(now);
         }
+    }
+
+    String keyState(String arn) {
+        return keyStates.getOrDefault(arn, settings.keyState(arn));
     }
 
     void available(String volume) {

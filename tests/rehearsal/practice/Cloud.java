@@ -58,6 +58,7 @@ public final class Cloud implements AutoCloseable {
     private final EmptyPages emptyPages;
     private final Faults faults = new Faults();
     private final Journal journal;
+    private Runnable observer = () -> { };
     private boolean isClosed;
     private final HttpServer server;
     // A connection that never sends its whole request keeps a thread. With a fixed number of threads, a few would block all.
@@ -231,6 +232,32 @@ public final class Cloud implements AutoCloseable {
     /** From now on, the account has this rule. Instances keep their role. */
     public synchronized void refuse(Refusal refusal) {
         account.access.refusals().add(refusal);
+    }
+
+    /** From now on, the KMS key has this state, whatever the settings say. */
+    public synchronized void keyState(String arn, String state) {
+        account.keyStates.put(arn, state);
+    }
+
+    /** Ends the failures that this object's methods began, and lets hanging snapshots complete. What has failed stays. */
+    public synchronized void repair() {
+        faults.clear();
+        policy("");
+        account.access.refusals().clear();
+        account.keyStates.clear();
+        account.withoutCapacity.clear();
+        account.impaired = Set.of();
+        account.failures.clear();
+        account.newSnapshots = Optional.empty();
+        account.deniedSnapshots.clear();
+        Instant now = clock().now();
+        account.snapshots.all().stream().filter(taken -> taken.isPending(now)).forEach(taken ->
+                account.snapshots.change(taken.first().id(), old -> new Snapshots.Taken(old.first(), now, old.fails())));
+    }
+
+    /** Tells the observer of each call to EC2, before the caller gets its reply. */
+    public synchronized void afterEachCall(Runnable newObserver) {
+        observer = newObserver;
     }
 
     /** What the policy was asked since it was given. */
@@ -473,6 +500,7 @@ public final class Cloud implements AutoCloseable {
                 reply.outcome, now, reply.answer.status(), QueryProtocol.caller(authorization, parameters),
                 Duration.ofNanos(System.nanoTime() - began), reply.answer.later().isEmpty()
                         ? new String(reply.answer.body(), StandardCharsets.UTF_8) : Disks.BLOCK_BYTES + " bytes"));
+        observer.run();
         return reply;
     }
 
@@ -517,6 +545,8 @@ public final class Cloud implements AutoCloseable {
             case THROTTLED -> throw Ec2Error.of(503, "RequestLimitExceeded", "Request limit exceeded.");
             case SERVER_ERROR -> throw internalError();
             case IN_USE -> throw Ec2Error.of("InvalidSnapshot.InUse", "The snapshot is in use by ami-0123456789abcdef0");
+            case QUOTA -> throw Ec2Error.of(fault.get().action().contains("Volume") ? "VolumeLimitExceeded" : "SnapshotLimitExceeded",
+                    "You have reached the limit.");
             case DENIED -> throw Ec2Error.of(403, "UnauthorizedOperation",
                     "You are not authorized to perform this operation.");
             case CLOCK_SKEW -> throw Ec2Error.of("RequestExpired", "Request has expired.");

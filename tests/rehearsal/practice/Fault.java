@@ -49,6 +49,10 @@ public record Fault(String action, int first, int count, int percent, long seed,
         TAGS_IGNORED,
         /** The volume is {@code creating} and then gone, as with a key that EC2 may not use (EBS User Guide). */
         VOLUME_VANISHES,
+        /** The volume is {@code creating} and then in the state {@code error}. */
+        VOLUME_FAILS,
+        /** 400 VolumeLimitExceeded or SnapshotLimitExceeded, no effect (API reference, "Error codes"). */
+        QUOTA,
         /** The detachment does not end until it is forced. */
         STAYS_BUSY,
         /** 500 InsufficientVolumeCapacity or InsufficientInstanceCapacity. */
@@ -63,7 +67,8 @@ public record Fault(String action, int first, int count, int percent, long seed,
         boolean possible = switch (kind) {
             case SNAPSHOT_FAILS -> Set.of("CreateSnapshot", "CreateSnapshots", "CopySnapshot").contains(action);
             case TAGS_IGNORED, PARTIAL -> action.equals("CreateSnapshots");
-            case VOLUME_VANISHES -> VOLUMES.contains(action);
+            case VOLUME_VANISHES, VOLUME_FAILS -> VOLUMES.contains(action);
+            case QUOTA -> VOLUMES.contains(action) || Set.of("CreateSnapshot", "CreateSnapshots", "CopySnapshot").contains(action);
             case IN_USE -> action.equals("DeleteSnapshot");
             case STAYS_BUSY -> action.equals("DetachVolume");
             case NO_CAPACITY -> VOLUMES.contains(action) || Set.of("RunInstances", "StartInstances", "UpdateAutoScalingGroup").contains(action);

@@ -34,6 +34,10 @@ final class Faults {
         active.add(new ActiveFault(fault));
     }
 
+    void clear() {
+        active.clear();
+    }
+
     Optional<Fault> hitting(String action) {
         List<ActiveFault> hits = active.stream().filter(a -> a.hits(action)).toList();
         return hits.stream().findFirst().map(a -> a.fault);

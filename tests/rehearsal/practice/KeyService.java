@@ -44,7 +44,7 @@ final class KeyService {
         if (!key.startsWith(String.format(ARN, account.region, account.id))) {
             throw Ec2Error.of("NotFoundException", "Key '%s' does not exist", key);
         }
-        String state = account.settings.keyState(key);
+        String state = account.keyState(key);
         return json(200, "{\"KeyMetadata\":{\"AWSAccountId\":\"" + account.id + "\",\"Arn\":\"" + key + "\",\"KeyId\":\""
                 + key.substring(key.lastIndexOf('/') + 1) + "\",\"Enabled\":" + state.equals("Enabled") + ",\"KeyState\":\""
                 + state + "\",\"KeyManager\":\"CUSTOMER\",\"KeyUsage\":\"ENCRYPT_DECRYPT\"}}");

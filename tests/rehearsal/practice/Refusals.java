@@ -19,6 +19,10 @@ final class Refusals {
         all.add(refusal);
     }
 
+    void clear() {
+        all.clear();
+    }
+
     boolean has(Refusal refusal) {
         return all.contains(refusal);
     }

@@ -22,6 +22,10 @@ final class VolumeFailures {
         return Map.copyOf(byVolume);
     }
 
+    void clear() {
+        byVolume.clear();
+    }
+
     void begin(String volume, VolumeFailure failure, Instant now) {
         byVolume.put(volume, failure);
         keepState(volume);

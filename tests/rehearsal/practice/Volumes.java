@@ -88,7 +88,7 @@ final class Volumes {
     void add(World.Volume volume, Call call, Account.DiskChange bytes) {
         // EC2 checks the key after it has answered the call (API reference, CreateVolume: KmsKeyId).
         boolean vanishes = call.meets(Fault.Kind.VOLUME_VANISHES)
-                || volume.encrypted() && (!KeyService.isUsable(account.settings.keyState(volume.kmsKeyId()))
+                || volume.encrypted() && (!KeyService.isUsable(account.keyState(volume.kmsKeyId()))
                         || !account.access.mayEncryptWith(volume.kmsKeyId()));
         if (!vanishes) {
             account.disks(bytes);
@@ -97,6 +97,8 @@ final class Volumes {
         account.dueChanges.at(call.now().plus(account.settings.volumeCreating()), () -> {
             if (vanishes) {
                 forget(volume.id());
+            } else if (call.meets(Fault.Kind.VOLUME_FAILS)) {
+                account.volumes.change(volume.id(), v -> v.state("error"));
             } else {
                 account.available(volume.id());
             }
