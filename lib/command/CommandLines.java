@@ -1,6 +1,7 @@
 package command;
 
 import cluster.CommandWords;
+import cluster.Snapshot;
 
 import picocli.CommandLine.Option;
 
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Builds commands for the operator to paste. They target the same AWS account as this run. */
 public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation invocation) {
@@ -129,6 +131,14 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
         invocation.replace(typed, cluster);
         String option = CommandWords.option("--cluster", cluster);
         return same(options.option().isPresent() ? "" : option, List.of());
+    }
+
+    /** The AWS CLI commands that delete these snapshots, as one line. */
+    public String deleting(List<Snapshot> snapshots) {
+        return snapshots.stream()
+                .map(each -> CommandWords.quoted(each.id()))
+                .map(id -> "aws ec2 delete-snapshot --snapshot-id " + id + awsOptions())
+                .collect(Collectors.joining(" && "));
     }
 
     /** The region, profile and endpoint options. The AWS CLI accepts the same spelling. */

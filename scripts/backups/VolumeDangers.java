@@ -1,6 +1,5 @@
 package scripts.backups;
 
-import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Problem;
@@ -23,7 +22,6 @@ import sets.SnapshotSet;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Reports the dangers that EC2 shows for the volumes of an etcd cluster whose sets look fresh. */
 public record VolumeDangers(Facts facts, Context ops) {
@@ -84,21 +82,13 @@ public record VolumeDangers(Facts facts, Context ops) {
                         ("%s has %d failed snapshots. With five, EC2 refuses new snapshots of its"
                                         + " node's etcd volumes.")
                                 .formatted(volume.id(), failed.size());
-                String deletions =
-                        failed.stream().map(this::deletion).collect(Collectors.joining(" && "));
                 String hint = "remove the cause, then delete them with the printed command";
                 ops.report()
                         .add(
                                 Problem.error(
                                         ProblemCode.SNAPSHOT_FAILED, volume.id(), summary, hint));
-                ops.report().next(deletions);
+                ops.report().next(ops.commands().deleting(failed));
             }
         }
-    }
-
-    private String deletion(Snapshot failed) {
-        return "aws ec2 delete-snapshot --snapshot-id "
-                + CommandWords.quoted(failed.id())
-                + ops.commands().awsOptions();
     }
 }

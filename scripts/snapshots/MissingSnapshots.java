@@ -5,6 +5,7 @@ import aws.AwsFailure;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Snapshot;
 import cluster.Verdict;
 
 import command.Context;
@@ -19,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Offers a way on if repeating snapshot-all may never help. Each way has a cost, so it is a hint
- * that names the cost, and not a next command.
+ * Offers a way on if repeating snapshot-all may never help. A way that has a cost is a hint that
+ * names the cost, and not a next command.
  *
  * @param failures why EC2 did not start a snapshot, by volume
  */
@@ -81,6 +82,19 @@ record MissingSnapshots(
                         "Pruning can make room, but it DELETES older backups of this cluster.",
                         "Compare the --keep options with your retention policy, and review this plan: "
                                 + command));
+    }
+
+    /** A failed snapshot holds no data, so its deletion is safe to paste. */
+    void offerDeletingFailed() {
+        List<String> volumes = new ArrayList<>(failures.keySet());
+        volumes.removeIf(id -> !failures.get(id).isTooManyPendingOfVolume());
+        List<Snapshot> failed = BlockingSnapshots.of(ops.session().queries(), volumes).failed();
+        if (!failed.isEmpty()) {
+            String summary = "Failed snapshots block new ones, because EC2 counts them as pending.";
+            String hint = "remove the cause, then delete them with the printed command";
+            ops.report().add(Problem.error(ProblemCode.SNAPSHOT_FAILED, cluster, summary, hint));
+            ops.report().next(ops.commands().deleting(failed));
+        }
     }
 
     private static boolean mayNeedAnySet(EtcdCluster etcd) {

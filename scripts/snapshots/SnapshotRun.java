@@ -345,6 +345,7 @@ public final class SnapshotRun {
     private void offerAlternatives() {
         List<MissingSnapshots> missing =
                 started.values().stream().map(ClusterSnapshots::missing).toList();
+        missing.forEach(MissingSnapshots::offerDeletingFailed);
         missing.forEach(each -> each.givingUp().ifPresent(report::add));
         // All clusters share the quota, so one offer is enough.
         missing.stream()

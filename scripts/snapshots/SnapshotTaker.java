@@ -248,6 +248,9 @@ public final class SnapshotTaker {
         }
 
         private Optional<Duration> pauseAfter(AwsFailure failure, int attempt) {
+            if (failure.isTooManyPendingOfVolume() && BlockingSnapshots.of(queries, call.volumes()).outlastAnyWait()) {
+                return Optional.empty();
+            }
             if (failure.isTooManyPending()) {
                 Duration pause = failure.isTooManyPendingOfVolume() ? UNTIL_ROOM_OF_VOLUME : UNTIL_ROOM;
                 return waitsForRoom.test(failure) ? Optional.of(pause) : Optional.empty();

@@ -1,3 +1,4 @@
+//SOURCES BlockingSnapshots.java
 //SOURCES ClusterSnapshots.java
 //SOURCES MissingSnapshots.java
 //SOURCES SetName.java
