@@ -1,5 +1,6 @@
 package cluster;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -27,12 +28,14 @@ public record VolumeSettings(int sizeGib, String type, int iops, int throughput)
     }
 
     /**
-     * CreateVolume takes IOPS for gp3, io1 and io2, and throughput for gp3. gp2 only reports IOPS.
+     * The older types accept no rates, although gp2 reports IOPS, and the io types no throughput.
+     * Any other type keeps both.
      */
     public VolumeSettings fitted() {
-        boolean isGp3 = type.equals("gp3");
-        boolean hasIops = isGp3 || type.startsWith("io");
-        return new VolumeSettings(sizeGib, type, hasIops ? iops : 0, isGp3 ? throughput : 0);
+        boolean hasIops = !List.of("", "gp2", "st1", "sc1", "standard").contains(type);
+        boolean hasThroughput = hasIops && !type.startsWith("io");
+        return new VolumeSettings(
+                sizeGib, type, hasIops ? iops : 0, hasThroughput ? throughput : 0);
     }
 
     /** Fills in the unknown settings. IOPS and throughput do not carry over from another type. */
@@ -57,6 +60,9 @@ public record VolumeSettings(int sizeGib, String type, int iops, int throughput)
 
     /** kops raises lower or omitted values to these (v1.36.2, pkg/model/master_volumes.go). */
     public VolumeSettings withKopsMinimums() {
+        if (!List.of("gp3", "io1", "io2").contains(type)) {
+            return fitted();
+        }
         int leastIops = type.equals("gp3") ? 3000 : 100;
         return new VolumeSettings(
                         sizeGib, type, Math.max(iops, leastIops), Math.max(throughput, 125))

@@ -72,7 +72,7 @@ public abstract class TextForm implements ITypeConverter<String> {
 
     /** EC2 writes the types in small letters. Which there are is left to EC2. */
     public static final class VolumeType extends Name {
-        private static final Pattern TYPE = Pattern.compile("([a-z]+\\d?)");
+        private static final Pattern TYPE = Pattern.compile("([a-z]+(?:\\d+[a-z]*)?)");
 
         @Override
         public List<String> meant(String typed) {

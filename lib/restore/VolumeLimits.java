@@ -35,7 +35,7 @@ enum VolumeLimits {
     }
 
     /**
-     * Why EC2 would reject such a volume.
+     * Why EC2 would reject such a volume. A type that is not listed here is left to EC2.
      *
      * @param gib 0 if the size is not known yet
      * @param iops 0 for none
@@ -47,7 +47,7 @@ enum VolumeLimits {
                 return limits.refusal(gib, iops, throughput);
             }
         }
-        return Optional.of("EBS has no volume type '" + type + "'");
+        return Optional.empty();
     }
 
     private String apiName() {

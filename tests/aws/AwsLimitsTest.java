@@ -70,7 +70,6 @@ class AwsLimitsTest {
             restore-volume --volume-type gp3 --throughput 2001      | gp3 supports --throughput from 125 to 2000
             restore-volume --volume-type gp3 --throughput 1000      | gp3 needs --iops 4000
             restore-volume --volume-type io1 --iops 999 --throughput 200 | io1 does not support --throughput
-            restore-volume --volume-type floppy                     | no volume type 'floppy'
             restore-volume --etcd main --member a --empty --init-rate 200 | --init-rate
             snapshot-all --lock 40000                               | from 1 to 36500
             copy-snapshots --to-region eu-west-1 --lock 40000       | from 1 to 36500

@@ -7,6 +7,9 @@ import java.util.Optional;
 enum VolumeType {
     GP2(1, 16_384, 0, 0, 0),
     GP3(1, 65_536, 3_000, 80_000, 500),
+    /** The sizes and rates of gp3a and io2a are from EC2's API model. Their IOPS per GiB are guesses. */
+    GP3A(1, 65_536, 1_000, 80_000, 500),
+    IO2A(4, 65_536, 100, 256_000, 1_000),
     IO1(4, 16_384, 100, 64_000, 50),
     IO2(4, 65_536, 100, 256_000, 1_000),
     ST1(125, 16_384, 0, 0, 0),
@@ -38,6 +41,10 @@ enum VolumeType {
         throw Ec2Error.of("UnknownVolumeType", "Unsupported volume type '%s' for volume creation.", name);
     }
 
+    private boolean isGp3() {
+        return this == GP3 || this == GP3A;
+    }
+
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -60,16 +67,16 @@ enum VolumeType {
             }
             return this == GP2 ? Math.min(16_000, Math.max(100, 3 * gib)) : 0;
         }
-        if (asked.isEmpty() && this != GP3) {
+        if (asked.isEmpty() && !isGp3()) {
             throw Ec2Error.of("MissingParameter", "The parameter iops must be specified for %s volumes.", word());
         }
-        int iops = asked.orElse(leastIops);
+        int iops = asked.orElse(GP3.leastIops);
         if (iops < leastIops || iops > mostIops) {
             throw Ec2Error.of("InvalidParameterValue", "Volume iops of %d is not between %d and %d for %s volumes.",
                     iops, leastIops, mostIops, word());
         }
         // Every gp3 volume has the baseline; only more IOPS than that need a certain size.
-        if (iops > iopsPerGib * (long) gib && !(this == GP3 && iops == leastIops)) {
+        if (iops > iopsPerGib * (long) gib && !(isGp3() && iops <= GP3.leastIops)) {
             throw Ec2Error.of("InvalidParameterValue", "Iops to volume size ratio of %d is too high; maximum is %d.",
                     iops / gib, iopsPerGib);
         }
@@ -78,7 +85,7 @@ enum VolumeType {
 
     int throughput(Call call, int iops) {
         Optional<Integer> asked = call.integer("Throughput");
-        if (this != GP3) {
+        if (!isGp3()) {
             if (asked.isPresent()) {
                 throw Ec2Error.of("InvalidParameterCombination", "The parameter throughput is not supported for %s "
                         + "volumes.", word());
