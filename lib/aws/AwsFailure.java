@@ -117,7 +117,7 @@ public final class AwsFailure extends RuntimeException {
     /** A new volume that cannot be used. An unusable key shows only like this (CreateVolume, API reference). */
     public static AwsFailure volumeFailed(String id, String state) {
         return new AwsFailure(Kind.REJECTED, "waiting for " + id, ProblemCode.VOLUME_FAILED.word(), state.isEmpty()
-                ? "the volume disappeared during creation, which happens if its KMS key is unusable" : "the volume's state is " + state,
+                ? "EC2 does not list the volume, which happens if its KMS key is unusable or denied" : "the volume's state is " + state,
                         null);
     }
 

@@ -131,6 +131,7 @@ public final class PlanExecution {
             } catch (AwsFailure why) {
                 if (why.is(ProblemCode.VOLUME_FAILED)) {
                     set(n, Status.FAILED);
+                    workaround = failure == null ? maker.workaround(planned.get(n), why) : workaround;
                 }
                 fail(planned.get(n), why);
             }

@@ -47,9 +47,16 @@ record NewVolumes(
         List<String> overLimit = Labels.trim(tags, Labels.MOST_TAGS - ADDED_LATER);
         VolumeSpec recorded = spec(source);
         VolumeEncryption encryption = encryption(source);
+        VolumeSpec preferred = encryption.preferred(recorded);
+        VolumeSpec fallback = encryption.fallback(recorded);
+        boolean isNewlyEncrypted =
+                preferred.encrypted() && !fallback.encrypted() && created.get(source).isEmpty();
+        Optional<MemberSpec> spec = ledger.facts().specOf(request.etcd(), source.member());
         return new NewVolume(
-                encryption.fallback(recorded),
-                encryption.preferred(recorded),
+                isNewlyEncrypted ? preferred : fallback,
+                preferred,
+                isNewlyEncrypted,
+                spec.map(MemberSpec::kmsKey).equals(Optional.of(preferred.kmsKey())),
                 new TreeMap<>(tags),
                 labels.doubtful(),
                 overLimit);

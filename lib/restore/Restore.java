@@ -38,20 +38,28 @@ import java.util.TreeSet;
  * one gets discovery tags.
  */
 public final class Restore {
+    /** The KMS key that AWS manages for EBS. Whoever may create a volume may use it. */
+    public static final String MANAGED_KEY = "alias/aws/ebs";
+
     private final List<RestorePlan> plans;
     private final List<String> wordsToName;
 
     /**
      * The parameters of a CreateVolume call.
      *
-     * @param spec with the encryption that works whenever the snapshot can be read
+     * @param spec with the snapshot's key, which works whenever the snapshot can be read
      * @param preferred the same, encrypted as the operator or the cluster spec asks
+     * @param isNewlyEncrypted whether only its source is unencrypted. Both settings are then the
+     *     preferred ones, because the plan has promised encryption
+     * @param isKeyInSpec whether the cluster spec names the preferred key
      * @param doubtfulLabels the tags that are not among the cluster's current labels
      * @param labelsOverLimit the labels for which the volume has no room
      */
     public record NewVolume(
             VolumeSpec spec,
             VolumeSpec preferred,
+            boolean isNewlyEncrypted,
+            boolean isKeyInSpec,
             Map<String, String> tags,
             Set<String> doubtfulLabels,
             List<String> labelsOverLimit) {}
@@ -166,12 +174,12 @@ public final class Restore {
         return plans.stream().flatMap(plan -> plan.differingSettings().stream()).toList();
     }
 
-    /** The KMS keys that may encrypt the new volumes. */
+    /** The KMS keys that may encrypt the new volumes, and that somebody can disable. */
     public Set<String> keys() {
         Set<String> keys = new TreeSet<>();
         newVolumes().values().forEach(v -> keys.add(v.spec().kmsKey()));
         newVolumes().values().forEach(v -> keys.add(v.preferred().kmsKey()));
-        keys.remove("");
+        keys.removeAll(Set.of("", MANAGED_KEY));
         return keys;
     }
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives up a preferred KMS key that EC2 cannot use, so that it never blocks a restore. KMS shows
- * only a key's state. Whether its policy allows this caller shows when a volume is created.
+ * Gives up a preferred KMS key that EC2 cannot use, if the volume stays encrypted. KMS shows only a
+ * key's state. Whether its policy allows this caller shows when a volume is created.
  */
 final class KeyFallback {
     private final String region;
@@ -33,6 +33,13 @@ final class KeyFallback {
     /** Whether the volume is to be created with settings that have an alternative. */
     boolean canFallBack(NewVolume volume) {
         return !specOf(volume).equals(volume.spec());
+    }
+
+    /**
+     * Whether the volume is to get a key from the operator or the spec, instead of its source's.
+     */
+    boolean hasChosenKey(NewVolume volume) {
+        return canFallBack(volume) || volume.isNewlyEncrypted();
     }
 
     /** Applies to all volumes that prefer the same key. */

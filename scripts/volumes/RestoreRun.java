@@ -2,6 +2,7 @@ package scripts.volumes;
 
 import apply.VolumeChanges;
 
+import change.ChangeMaker.Workaround;
 import change.Lookout;
 import change.PlanOptions;
 import change.PlanResult;
@@ -260,21 +261,23 @@ public final class RestoreRun {
         Proposal proposed = planner.propose(known);
         List<RecoveryPoint> points = RecoveryPoints.of(proposed);
         report.recovery().addPoints(points);
-        Proposal proposal = withRefusalsToApply(proposed);
+        Proposal proposal = withWayPastKey(withRefusalsToApply(proposed), restore);
         if (planner.namedSet().isPresent() && !proposal.refusals().isEmpty()) {
             inspection.refused();
         }
 
         Lookout lookout = new Lookout(ops.session().queries(), known, Set.of());
         Ec2Writer writer = new Ec2Writer(ops.session().connection());
+        VolumeWait wait = new VolumeWait(lookout, writer.stop(), timeout, ops::say);
         VolumeMaker maker =
-                new VolumeMaker(lookout, writer, restore, keys, ops.commands(), rate, timeout);
+                new VolumeMaker(lookout, writer, restore, keys, ops.commands(), rate, wait);
         PlanResult result =
                 changes.showOrApply(
                         proposal, now -> withRefusalsToApply(planner.propose(now)), lookout, maker);
 
         maker.labelsLeftOut().forEach(report::add);
-        Facts now = maker.lastSeen().orElse(known);
+        Facts now = wait.lastSeen().orElse(known);
+        FailedAttempts.of(now, cluster, ops.commands()).forEach(report::add);
         CreatedVolumes created =
                 new CreatedVolumes(report, cluster, proposal.restore().orElse(restore), keys, now);
         created.correctChanges();
@@ -283,6 +286,24 @@ public final class RestoreRun {
         }
         new RestoreFollowUp(ops, restore, stateStore, result).report(points, rate, created);
         return result;
+    }
+
+    /** If only a key stands in the way that the data does not need, names a command without it. */
+    private Proposal withWayPastKey(Proposal proposal, Restore restore) {
+        Optional<Workaround> way =
+                restore.newVolumes().values().stream()
+                        .filter(volume -> isRefusedOnlyFor(proposal, volume.spec().kmsKey()))
+                        .flatMap(volume -> WithoutKey.insteadOf(volume, ops.commands()).stream())
+                        .findFirst();
+        way.map(Workaround::command).ifPresent(report::next);
+        return way.map(it -> it.advice() + ": " + it.command())
+                .map(hint -> proposal.withHint(ProblemCode.KEY_UNUSABLE, hint))
+                .orElse(proposal);
+    }
+
+    private static boolean isRefusedOnlyFor(Proposal proposal, String key) {
+        return proposal.isRefusedFor(ProblemCode.KEY_UNUSABLE)
+                && proposal.refusals().stream().allMatch(it -> it.resource().equals(key));
     }
 
     /** Some restores may be shown, but not applied until the operator names their set or plan. */

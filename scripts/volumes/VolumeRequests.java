@@ -11,9 +11,12 @@ import ec2.LabelFallback;
 import restore.Restore;
 import restore.VolumeSpec;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Calls CreateVolume with one token, and leaves out a KMS key or labels that EC2 refuses. */
 final class VolumeRequests {
@@ -28,6 +31,9 @@ final class VolumeRequests {
 
     /** The tokens of requests whose result is unknown. */
     private final Set<String> unanswered = new HashSet<>();
+
+    /** By volume, the request that created it. */
+    private final Map<String, Supplier<String>> sent = new HashMap<>();
 
     /**
      * @param rate in MiB/s, at which EC2 initializes the volumes; 0 leaves it to EC2
@@ -45,6 +51,19 @@ final class VolumeRequests {
         return keys.canFallBack(volume)
                 ? requestPreferred(target, token)
                 : request(target, volume.spec(), token);
+    }
+
+    /**
+     * Whether EC2 has dropped a volume that it does not list. It answers the same request with the
+     * same id while the volume exists, and refuses it afterwards (aws-ebs-csi-driver#3010).
+     */
+    boolean isDropped(String id) {
+        try {
+            // An earlier run's volume has no request here. If it exists, its token finds it again.
+            return !sent.containsKey(id) || !sent.get(id).get().equals(id);
+        } catch (AwsFailure failure) {
+            return failure.code().equals(VolumeTokens.TOKEN_USED);
+        }
     }
 
     boolean usedPreferredKey(String id) {
@@ -103,7 +122,7 @@ final class VolumeRequests {
                                 List.of(target),
                                 volume.tags(),
                                 volume.doubtfulLabels(),
-                                tags -> writer.createVolume(spec, rate, tags, token));
+                                tags -> create(spec, tags, token));
                     } catch (AwsFailure failure) {
                         if (failure.mayHaveHadEffect()) {
                             unanswered.add(token);
@@ -111,5 +130,12 @@ final class VolumeRequests {
                         throw failure;
                     }
                 });
+    }
+
+    private String create(VolumeSpec spec, Map<String, String> tags, String token) {
+        Supplier<String> request = () -> writer.createVolume(spec, rate, tags, token);
+        String id = request.get();
+        sent.put(id, request);
+        return id;
     }
 }

@@ -13,10 +13,11 @@ import java.util.Map;
 
 /**
  * The client tokens of a restore. They depend only on its name, the cluster and the member, so
- * neither a lost reply nor a second run creates a second volume.
+ * neither a lost reply nor a second run creates a second volume. Each member has an endless series,
+ * which every run tries in the same order, as the EBS CSI driver does (aws-ebs-csi-driver#2075).
  */
 final class VolumeTokens {
-    /** EC2's error for a token that was used with other parameters. */
+    /** EC2's error for a token whose volume is gone, or was requested with other parameters. */
     static final String TOKEN_USED = "IdempotentParameterMismatch";
 
     private final Restore restore;
@@ -32,8 +33,8 @@ final class VolumeTokens {
         return token(volume.tags().get(OwnTags.CLUSTER) + "\n" + target, number);
     }
 
-    int issued(String target) {
-        return issued.getOrDefault(target, 0);
+    boolean hasSpentOne(String target) {
+        return issued.getOrDefault(target, 0) > 1;
     }
 
     private String token(String what, int number) {

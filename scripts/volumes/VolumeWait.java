@@ -18,32 +18,42 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Waits for new volumes. EC2's own waiter sleeps for 15 s, and misses a volume that has failed. */
 final class VolumeWait {
     /** Most volumes are available within 1.5 s. */
     private static final List<Duration> INTERVALS =
-            List.of(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(2));
+            Stream.of(500, 1_000, 2_000, 2_000, 2_000, 5_000).map(Duration::ofMillis).toList();
 
-    /** EC2 may not list a new volume at once. One that is missing from this many reads is gone. */
-    private static final int UNSEEN = 5;
+    /** EC2 mostly lists a new volume within this many reads, but may take minutes. */
+    private static final int USUAL_MISSES = 5;
 
     private final Lookout lookout;
     private final Stop stop;
     private final Duration timeout;
-    private final Set<String> created = new HashSet<>();
+    private final Consumer<String> say;
+    private final Map<String, Long> sinceNanos = new HashMap<>();
     private final Set<String> alive = new HashSet<>();
     private final Map<String, Integer> unseen = new HashMap<>();
+    private final Set<String> announced = new HashSet<>();
     private Facts counted;
 
-    VolumeWait(Lookout lookout, Stop stop, Duration timeout) {
+    /**
+     * @param timeout how long a new volume may take to become available
+     */
+    VolumeWait(Lookout lookout, Stop stop, Duration timeout, Consumer<String> say) {
         this.lookout = lookout;
         this.stop = stop;
         this.timeout = timeout;
+        this.say = say;
     }
 
+    /** The volume's timeout begins now. */
     void expect(String id) {
-        created.add(id);
+        sinceNanos.putIfAbsent(id, stop.nanos());
     }
 
     boolean wasSeenAlive(String id) {
@@ -54,26 +64,31 @@ final class VolumeWait {
         return Optional.ofNullable(counted);
     }
 
-    AwsFailure failureOf(String id) {
-        return AwsFailure.volumeFailed(id, state(lookout.now(), id));
+    /** Empty if EC2 does not list the volume. */
+    String stateOf(String id) {
+        return state(lookout.now(), id);
     }
 
     /**
      * Waits for one volume, or until the run is interrupted.
      *
+     * @param isDropped is asked while EC2 does not list the volume
      * @return false if the volume is gone or in error
+     * @throws AwsFailure with the code VolumeFailed after the timeout
      */
-    boolean awaitUsable(String id) {
+    boolean awaitUsable(String id, BooleanSupplier isDropped) {
+        expect(id);
         List<String> states = new ArrayList<>();
         boolean isSettled =
                 stop.poll(
-                        timeout,
+                        timeout.minusNanos(stop.nanos() - sinceNanos.get(id)),
                         INTERVALS,
                         () -> {
                             String state = state(look(!states.isEmpty()), id);
                             states.add(state);
-                            boolean isGone = unseen.getOrDefault(id, 0) >= UNSEEN;
-                            return !state.equals("creating") && (!state.isEmpty() || isGone);
+                            return state.isEmpty()
+                                    ? isGone(id, isDropped)
+                                    : !state.equals("creating");
                         });
         if (!isSettled && stop.isAsked()) {
             return true;
@@ -83,6 +98,20 @@ final class VolumeWait {
             throw AwsFailure.volumeFailed(id, state);
         }
         return state.equals("available") || state.equals("in-use");
+    }
+
+    private boolean isGone(String id, BooleanSupplier isDropped) {
+        if (unseen.getOrDefault(id, 0) < USUAL_MISSES) {
+            return false;
+        }
+        boolean isGone = isDropped.getAsBoolean();
+        if (!isGone && announced.add(id)) {
+            say.accept(
+                    "Still waiting for EC2 to list "
+                            + id
+                            + ". If it never does, check that you may use its KMS key");
+        }
+        return isGone;
     }
 
     /** One read counts for all new volumes, because EC2 creates them in parallel. */
@@ -102,7 +131,7 @@ final class VolumeWait {
                 alive.add(volume.id());
             }
         }
-        for (String id : created) {
+        for (String id : sinceNanos.keySet()) {
             if (now.volume(id).isEmpty()) {
                 unseen.merge(id, 1, Integer::sum);
             }

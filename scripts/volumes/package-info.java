@@ -1,4 +1,5 @@
 //SOURCES CreatedVolumes.java
+//SOURCES FailedAttempts.java
 //SOURCES KeyFallback.java
 //SOURCES OtherVolumeType.java
 //SOURCES OverrideOptions.java
@@ -11,6 +12,7 @@
 //SOURCES VolumeRequests.java
 //SOURCES VolumeTokens.java
 //SOURCES VolumeWait.java
+//SOURCES WithoutKey.java
 
 /** The steps of restore-volume. */
 package scripts.volumes;

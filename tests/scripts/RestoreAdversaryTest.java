@@ -185,7 +185,9 @@ class RestoreAdversaryTest {
         }
 
         private void endMustBeRight(Harness.Ran ran, Cloud cloud) {
-            if (!List.of(0, 20, 21).contains(ran.code())) {
+            // A volume that is deleted before EC2 has listed it is waited for. If it was the only change, none is left.
+            boolean isNeverListed = act == Adversary.Act.DELETE_NEW && ran.code() == 22 && ran.errors().contains("VolumeFailed");
+            if (!List.of(0, 20, 21).contains(ran.code()) && !isNeverListed) {
                 wrong.add("ended with " + ran.code() + " " + ran.errors());
             }
             if (ran.code() != 0 && ran.errors().isEmpty()) {

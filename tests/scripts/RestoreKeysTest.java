@@ -3,6 +3,7 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.List;
 
 import org.junit.jupiter.api.Tag;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import practice.Cloud;
 import practice.Fault;
+import practice.PracticeClock;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
@@ -61,10 +63,11 @@ class RestoreKeysTest {
 
     @Test
     void without_the_permission_to_ask_an_unusable_key_is_noticed_after_a_few_looks_and_no_old_volume_is_touched() {
-        try (Cloud cloud = Cloud.start(Worlds.named("quorum-lost"), Settings.defaults().keyState(KEY, "Disabled"))) {
+        try (Cloud cloud = Cloud.start(Worlds.named("quorum-lost"), Settings.defaults().keyState(KEY, "Disabled")
+                .clock(PracticeClock.manual(Instant.now())))) {
             List<World.Volume> before = cloud.volumes();
             cloud.fault(Fault.next("DescribeKey", Fault.Kind.DENIED));
-            Harness.Ran ran = new Harness(cloud.endpoint()).restoreVolume(RESTORE);
+            Harness.Ran ran = Harness.in(cloud).restoreVolume(RESTORE);
             assertEquals(22, ran.code(), ran.out());
             assertTrue(ran.texts("problems", "code").contains("VolumeFailed"), ran.out());
             long looks = cloud.journal().stream().filter(r -> r.action().equals("DescribeVolumes")).count();

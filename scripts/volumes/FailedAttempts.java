@@ -1,0 +1,35 @@
+package scripts.volumes;
+
+import cluster.CommandWords;
+import cluster.Facts;
+import cluster.OwnTags;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.Volume;
+
+import command.CommandLines;
+
+import java.util.List;
+
+/** Names the new volumes that ended in the state error, because a restore deletes nothing. */
+final class FailedAttempts {
+    private FailedAttempts() {}
+
+    /** No node has found a volume that is still staged, so it holds no write of its own. */
+    static List<Problem> of(Facts facts, String cluster, CommandLines commands) {
+        return facts.volumes().stream()
+                .filter(volume -> volume.isInError() && volume.hasTag(OwnTags.CLUSTER, cluster))
+                .filter(volume -> volume.hasTag(OwnTags.STATE, OwnTags.INERT))
+                .map(Volume::id)
+                .map(
+                        id ->
+                                Problem.warning(
+                                        ProblemCode.VOLUME_FAILED,
+                                        id,
+                                        id + " failed during a restore, and was never used",
+                                        "delete it: aws ec2 delete-volume --volume-id "
+                                                + CommandWords.quoted(id)
+                                                + commands.awsOptions()))
+                .toList();
+    }
+}
