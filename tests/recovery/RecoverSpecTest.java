@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import practice.Refusal;
 import practice.World;
 import practice.Worlds;
 
@@ -47,6 +48,27 @@ class RecoverSpecTest extends RebuildFixture {
         String screen = ran.out().replaceAll("\\s+", " ");
         int edit = screen.indexOf("set kmsKeyId: " + Worlds.kmsKey(Worlds.REGION));
         assertTrue(edit >= 0 && edit < screen.indexOf("terraform state rm"), ran.shown());
+        assertNoKeyLost("main");
+    }
+
+    @ParameterizedTest
+    @MethodSource("outages")
+    void a_denied_key_stops_the_recovery_instead_of_leaving_volumes_unencrypted(World outage) {
+        World plain = Specs.unencrypted(outage).withSnapshots(Specs::unencrypted);
+        start(Specs.withKey(plain, KEY));
+        account.cloud().refuse(new Refusal.DeniedAction("kms:CreateGrant"));
+        Harness.Ran ran = recover(confirming()).mustEnd("partial", 21);
+        assertTrue(account.made().isEmpty(), ran.shown());
+
+        // It stops once for each missing volume, because the spec still names the key.
+        for (int missing = 6 - account.live().size(); missing > 0; missing--) {
+            Harness.Ran plan = harness().paste(ran.next().get(0).replace("=", " "));
+            harness().paste(plan.mustEnd("planned", 0).next().get(0)).mustEnd("done", 0);
+            ran = recover(confirming());
+        }
+
+        ran.mustEnd("done", 0);
+        assertTrue(account.made().stream().allMatch(World.Volume::encrypted));
         assertNoKeyLost("main");
     }
 

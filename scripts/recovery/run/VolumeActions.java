@@ -1,6 +1,5 @@
 package scripts.recovery.run;
 
-import aws.AwsFailure;
 import aws.Connection;
 
 import cluster.Clusters;
@@ -214,19 +213,21 @@ public final class VolumeActions {
                     report.problems().stream().filter(VolumeActions::isAwsError).findFirst();
             String why =
                     ofAws.or(report::failure).map(Problem::summary).orElse(report.outcome().word());
-            Optional<String> otherType =
-                    ofAws.filter(problem -> problem.code().equals(AwsFailure.NO_VOLUME_CAPACITY))
-                            .flatMap(problem -> otherVolumeType(report));
-            throw Halt.stepFailed(why, otherType);
+            throw Halt.stepFailed(why, workaround(report));
         }
     }
 
-    private static Optional<String> otherVolumeType(Report report) {
-        return report.next().stream().filter(line -> line.contains(" --volume-type ")).findFirst();
+    /** The steps of recover have neither option, so only a workaround does. */
+    private static Optional<String> workaround(Report report) {
+        return report.next().stream()
+                .filter(line -> line.contains(" --volume-type ") || line.contains(" --kms-key "))
+                .findFirst();
     }
 
     private static boolean isAwsError(Problem problem) {
-        boolean isOfAws = problem.id().isEmpty() || problem.is(ProblemCode.NO_CREDENTIALS);
+        boolean isOfAws =
+                problem.id().isEmpty()
+                        || problem.is(ProblemCode.NO_CREDENTIALS, ProblemCode.VOLUME_FAILED);
         return isOfAws && problem.severity() == Problem.Severity.ERROR;
     }
 
