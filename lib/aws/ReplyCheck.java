@@ -48,8 +48,10 @@ final class ReplyCheck implements ExecutionInterceptor {
             if (body.length > LONGEST) {
                 throw garbled(action, "it is larger than " + (LONGEST >> 20) + " MiB");
             }
-            check(action, body);
-            return Optional.of(new ByteArrayInputStream(body));
+            Optional<FlatReply> flat = attributes.getOptionalAttribute(FlatReply.WANTED);
+            flat.ifPresent(FlatReply::clear);
+            check(action, body, flat);
+            return Optional.of(new ByteArrayInputStream(flat.isEmpty() ? body : "<Response/>".getBytes(StandardCharsets.UTF_8)));
         } catch (CharacterCodingException wrong) {
             throw garbled(action, "it is not valid UTF-8");
         } catch (IOException cut) {
@@ -63,7 +65,7 @@ final class ReplyCheck implements ExecutionInterceptor {
      * Reads the document to its end, so that one that was cut short is noticed too. The parser gets text, since it prints a line
      * on stderr about bytes that are none.
      */
-    private static void check(String action, byte[] body) throws XMLStreamException, CharacterCodingException {
+    private static void check(String action, byte[] body, Optional<FlatReply> flat) throws XMLStreamException, CharacterCodingException {
         XMLStreamReader reply = XML.createXMLStreamReader(new StringReader(
                 StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString()));
         int depth = 0;
@@ -77,6 +79,9 @@ final class ReplyCheck implements ExecutionInterceptor {
                 }
                 if (depth == 2 && reply.getLocalName().equals("requestId")) {
                     hasRequestId = !reply.getElementText().isBlank();
+                    depth--;
+                } else if (depth == 2 && flat.isPresent()) {
+                    flat.get().read(reply);
                     depth--;
                 }
             } else if (event == XMLStreamConstants.END_ELEMENT) {

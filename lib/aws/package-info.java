@@ -6,6 +6,7 @@
 //SOURCES Connection.java
 //SOURCES CredentialChain.java
 //SOURCES Endpoints.java
+//SOURCES FlatReply.java
 //SOURCES IncompleteProfile.java
 //SOURCES KeyStates.java
 //SOURCES Pages.java

@@ -27,7 +27,12 @@ public final class Characters {
      * ones.
      */
     static String trimmed(String value) {
-        return AT_ENDS.matcher(value).replaceAll("");
+        // The pattern is slow, and nearly every value is plain.
+        boolean isPlain =
+                !value.isEmpty()
+                        && Character.isLetterOrDigit(value.charAt(0))
+                        && Character.isLetterOrDigit(value.charAt(value.length() - 1));
+        return isPlain ? value : AT_ENDS.matcher(value).replaceAll("");
     }
 
     /** The value in quotes, with what cannot be seen as an escape, and the first such character. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +32,7 @@ public final class Clusters {
     private final Set<String> withNodes;
     private final Map<String, List<Volume>> volumes;
     private final List<Volume> nobodys;
-    private final Map<String, List<Snapshot>> records;
-    private final Map<List<String>, List<Snapshot>> recordsByEtcd;
-    private final Map<String, List<MemberSnapshot>> memberSnapshots;
+    private final SnapshotIndex snapshots;
     private final Map<List<String>, Integer> named;
     private final Recorded recorded;
     private Instant lastSeen = Instant.EPOCH;
@@ -45,21 +44,10 @@ public final class Clusters {
         withNodes = new HashSet<>();
         volumes = new HashMap<>();
         nobodys = new ArrayList<>();
-        records = new HashMap<>();
-        recordsByEtcd = new HashMap<>();
-        memberSnapshots = new HashMap<>();
         named = new HashMap<>();
-        recorded = new Recorded();
-        for (Snapshot snapshot : LeftBehind.without(facts).snapshots().values()) {
-            saw(snapshot.startAt());
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
-            record.cluster().ifPresent(c -> records.computeIfAbsent(c, key -> new ArrayList<>()).add(snapshot));
-            record.cluster().flatMap(c -> record.etcd().map(etcd -> List.of(c, etcd)))
-                    .ifPresent(of -> recordsByEtcd.computeIfAbsent(of, key -> new ArrayList<>()).add(snapshot));
-            recorded.add(snapshot, record);
-            MemberSnapshot.of(snapshot, record)
-                    .ifPresent(of -> memberSnapshots.computeIfAbsent(of.cluster(), key -> new ArrayList<>()).add(of));
-        }
+        snapshots = SnapshotIndex.of(LeftBehind.without(facts).snapshots());
+        recorded = snapshots.recorded();
+        saw(snapshots.newest());
         Set<String> replaced = new HashSet<>(); // zones in which nodes went on with other volumes
         for (Volume volume : facts.volumes()) {
             if (isUntagged(volume) && volume.attachedTo().isPresent()) {
@@ -100,9 +88,7 @@ public final class Clusters {
         names = index.names;
         volumes = index.volumes;
         nobodys = index.nobodys;
-        records = index.records;
-        recordsByEtcd = index.recordsByEtcd;
-        memberSnapshots = index.memberSnapshots;
+        snapshots = index.snapshots;
         named = index.named;
         recorded = index.recorded;
         lastSeen = index.lastSeen;
@@ -177,17 +163,17 @@ public final class Clusters {
 
     /** The snapshots that were recorded for the cluster, as far as the facts hold them. */
     public List<Snapshot> records(String cluster) {
-        return records.getOrDefault(cluster, List.of());
+        return snapshots.ofCluster(cluster);
     }
 
     /** The same, for one etcd cluster. */
     public List<Snapshot> records(String cluster, String etcd) {
-        return recordsByEtcd.getOrDefault(List.of(cluster, etcd), List.of());
+        return snapshots.ofEtcd(cluster, etcd);
     }
 
     /** The snapshots that name a member of the cluster, even if only by their Name tag. */
     public List<MemberSnapshot> memberSnapshots(String cluster) {
-        return memberSnapshots.getOrDefault(cluster, List.of());
+        return snapshots.ofMembers(cluster);
     }
 
     /** The ids of the volumes that the cluster has, of those that they were made of, and of all that snapshots recorded. */
@@ -208,6 +194,17 @@ public final class Clusters {
      * kops makes it beside main.
      */
     Set<String> recordedEtcds(String cluster) {
+        Set<String> etcds = new TreeSet<>(ofRecords(List.of("etcds", cluster), () -> savedEtcds(cluster)));
+        etcds.removeIf(etcd -> isRemoved(cluster, etcd));
+        return etcds;
+    }
+
+    /** Like {@link Facts#ofSnapshots}, for what depends only on {@link #records} and {@link #memberSnapshots}. */
+    <T> T ofRecords(List<String> key, Supplier<T> value) {
+        return snapshots.derived(key, value);
+    }
+
+    private Set<String> savedEtcds(String cluster) {
         List<Snapshot> recorded = new ArrayList<>(records(cluster));
         if (recorded.stream().anyMatch(SnapshotRecord::isOwn)) {
             recorded.removeIf(snapshot -> !SnapshotRecord.isOwn(snapshot) && !isOfEvents(snapshot));
@@ -223,7 +220,6 @@ public final class Clusters {
         if (memberSnapshots(cluster).stream().anyMatch(snapshot -> snapshot.member().etcd().equals("events"))) {
             etcds.add("events");
         }
-        etcds.removeIf(etcd -> isRemoved(cluster, etcd));
         return etcds;
     }
 

@@ -51,7 +51,12 @@ public final class LeftBehind {
 
     public static List<Snapshot> in(Facts facts) {
         List<Snapshot> copies =
-                facts.snapshots().values().stream().filter(SnapshotRecord::isCopy).toList();
+                facts.ofSnapshots(
+                        List.of("copies"),
+                        () ->
+                                facts.snapshots().values().stream()
+                                        .filter(SnapshotRecord::isCopy)
+                                        .toList());
         if (copies.isEmpty() || facts.instances().isEmpty()) {
             return List.of();
         }

@@ -27,7 +27,12 @@ final class MemberGroups {
         this.nodes = ledger.nodes();
         List<Volume> volumes = ledger.ownVolumes();
         attachedIn.putAll(zonesOf(volumes.stream().filter(nodes::runsOn).toList()));
-        Map<String, Set<String>> seenIn = lastRecordedZones(ledger);
+        Map<String, Set<String>> seenIn =
+                new HashMap<>(
+                        ledger.clusters()
+                                .ofRecords(
+                                        List.of("zones", ledger.cluster()),
+                                        () -> lastRecordedZones(ledger)));
         seenIn.putAll(zonesOf(volumes));
         seenIn.putAll(attachedIn);
         seenIn.forEach(

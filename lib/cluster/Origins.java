@@ -2,10 +2,10 @@ package cluster;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Where the volumes of one etcd cluster came from. {@link OriginReasons} draws the conclusions.
@@ -19,11 +19,11 @@ record Origins(
      * @param volumes by member, its only volume
      */
     static Origins of(Ledger ledger, String etcd, Map<String, Volume> volumes) {
-        Map<String, List<Snapshot>> snapshots = new HashMap<>();
-        for (Snapshot snapshot : ledger.clusters().records(ledger.cluster(), etcd)) {
-            String member = SnapshotRecord.of(snapshot).member().orElse("");
-            snapshots.computeIfAbsent(member, key -> new ArrayList<>()).add(snapshot);
-        }
+        Map<String, List<Snapshot>> snapshots =
+                ledger.clusters()
+                        .ofRecords(
+                                List.of("members", ledger.cluster(), etcd),
+                                () -> byMember(ledger.clusters().records(ledger.cluster(), etcd)));
         List<Origin> all = new ArrayList<>();
         for (String member : volumes.keySet()) {
             Volume volume = volumes.get(member);
@@ -37,6 +37,11 @@ record Origins(
                             snapshots.getOrDefault(member, List.of())));
         }
         return new Origins(ledger, etcd, all, snapshots);
+    }
+
+    private static Map<String, List<Snapshot>> byMember(List<Snapshot> snapshots) {
+        return snapshots.stream()
+                .collect(Collectors.groupingBy(snapshot -> snapshot.record().member().orElse("")));
     }
 
     Facts facts() {

@@ -56,9 +56,10 @@ record OutdatedVolumes(Origins origins, int quorum) {
      */
     private List<Snapshot> snapshotsOfSuccessors(Origin origin) {
         List<Snapshot> others = new ArrayList<>(origin.memberSnapshots());
-        List<Snapshot> own = others.stream().filter(snapshot -> isOf(snapshot, origin)).toList();
-        others.removeAll(own);
-        Optional<Snapshot> last = own.stream().max(Comparator.comparing(Snapshot::startAt));
+        Optional<Snapshot> last =
+                others.stream()
+                        .filter(snapshot -> isOf(snapshot, origin))
+                        .max(Comparator.comparing(Snapshot::startAt));
         Instant since = last.map(Snapshot::startAt).orElse(origin.createdAt());
         others.removeIf(snapshot -> !snapshot.startAt().isAfter(since));
         // A set that has both was taken while there were two volumes, and shows no change.

@@ -21,17 +21,32 @@ final class Recorded {
     private record Last(String volume, Instant at, Optional<String> unusedIn) {}
 
     /** By volume, the snapshot sets that have its data. */
-    private final Map<String, Set<String>> sets = new HashMap<>();
+    private final Map<String, Set<String>> sets;
 
     private final Map<String, Set<Owner>> ownersOf = new HashMap<>();
 
     /** The volumes whose Name said at the time what the record says. */
-    private final Set<String> confirmed = new HashSet<>();
+    private final Set<String> confirmed;
 
     private final Map<Owner, Last> last = new HashMap<>();
 
     /** By volume, where it is or was. */
-    private final Map<String, String> zones = new HashMap<>();
+    private final Map<String, String> zones;
+
+    Recorded() {
+        sets = new HashMap<>();
+        confirmed = new HashSet<>();
+        zones = new HashMap<>();
+    }
+
+    /** Shares with the other one all that {@link #addCopy} does not change. */
+    Recorded(Recorded other) {
+        sets = other.sets;
+        confirmed = other.confirmed;
+        zones = other.zones;
+        ownersOf.putAll(other.ownersOf);
+        last.putAll(other.last);
+    }
 
     void add(Snapshot snapshot, SnapshotRecord record) {
         if (record.cluster().isEmpty() || record.membership().isEmpty()) {

@@ -10,16 +10,24 @@ import java.util.Map;
  * @param state    pending, completed, error, recoverable or recovering (the last two: in the Recycle Bin)
  * @param progress percent, 0 to 100
  * @param tier     `standard`, or `archive` (up to 72 hours before it can be used)
+ * @param record   what the tags say. It is read once, because a plan asks thousands of snapshots many times
+ * @param source   the volume that the tags name, or else {@code volume}
  */
 public record Snapshot(
         String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,
-        String kmsKey, String tier, String account, Map<String, String> tags, String stateMessage) {
+        String kmsKey, String tier, String account, Map<String, String> tags, String stateMessage, SnapshotRecord record, String source) {
 
     /** Our word for a snapshot that EC2 does not show any more. */
     public static final String GONE = "gone";
 
     public Snapshot {
         tags = Map.copyOf(tags);
+    }
+
+    public Snapshot(String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,
+            String kmsKey, String tier, String account, Map<String, String> tags, String stateMessage) {
+        this(id, volume, state, progress, startAt, sizeGib, encrypted, kmsKey, tier, account, tags, stateMessage,
+                SnapshotRecord.of(tags), SnapshotRecord.sourceVolume(tags).orElse(volume));
     }
 
     public Snapshot(String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,

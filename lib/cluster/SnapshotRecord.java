@@ -30,7 +30,7 @@ public record SnapshotRecord(
             OwnTags.KEEP_UNTIL, OwnTags.COPY_OF);
 
     public static SnapshotRecord of(Snapshot snapshot) {
-        return of(snapshot.tags());
+        return snapshot.record();
     }
 
     public static SnapshotRecord of(Map<String, String> tags) {
@@ -98,7 +98,11 @@ public record SnapshotRecord(
 
     /** The record comes first: a copied snapshot names no volume of ours (CopySnapshot: "an arbitrary volume ID"). */
     public static String sourceVolume(Snapshot snapshot) {
-        return tag(snapshot.tags(), OwnTags.SOURCE_VOLUME).orElse(snapshot.volume());
+        return snapshot.source();
+    }
+
+    static Optional<String> sourceVolume(Map<String, String> tags) {
+        return tag(tags, OwnTags.SOURCE_VOLUME);
     }
 
     /** The zone of a copy need not be one in which the member has run. */

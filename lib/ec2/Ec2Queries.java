@@ -33,7 +33,7 @@ import process.Stop;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.ec2.Ec2Client;
-import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsResponse;
+import software.amazon.awssdk.services.ec2.model.DescribeSnapshotsRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.InitializationStatusDetails;
 import software.amazon.awssdk.services.ec2.model.InstanceStatus;
@@ -42,6 +42,7 @@ import software.amazon.awssdk.services.ec2.model.Reservation;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
 import software.amazon.awssdk.services.ec2.model.VolumeStatusItem;
+import software.amazon.awssdk.utils.DateUtils;
 import cluster.Clusters;
 import cluster.CopiedTags;
 import cluster.EtcdTag;
@@ -50,6 +51,7 @@ import cluster.OwnTags;
 import cluster.SnapshotRecord;
 import aws.AwsFailure;
 import aws.Connection;
+import aws.FlatReply;
 import aws.Pages;
 import aws.Pages.Page;
 import aws.Pages.PagedList;
@@ -71,6 +73,7 @@ public final class Ec2Queries implements ClusterSearch {
     /** A volume has the status warning if it is degraded or severely degraded (EBS User Guide, "Volume status checks"). */
     private static final List<String> UNHEALTHY = List.of("impaired", "warning");
 
+    private static final Pattern NO_DIGIT = Pattern.compile("\\D");
     private static final Pattern WILDCARD = Pattern.compile("[*?\\\\]");
 
     private final Ec2Client ec2;
@@ -221,15 +224,13 @@ public final class Ec2Queries implements ClusterSearch {
             seen.removeAll(instances.keySet());
         }
         instances.putAll(instances(seen));
-        Map<String, Snapshot> snapshots = new HashMap<>(known);
         Set<String> unread = new TreeSet<>();
         for (Volume volume : etcd) {
             if (volume.snapshot().startsWith("snap-") && !known.containsKey(volume.snapshot())) {
                 unread.add(volume.snapshot());
             }
         }
-        snapshots(unread).forEach(s -> snapshots.put(s.id(), s));
-        return new Facts(volumes, instances, snapshots).withReadAt(stop().clock().instant());
+        return new Facts(volumes, instances, known).withSnapshots(snapshots(unread)).withReadAt(stop().clock().instant());
     }
 
     /**
@@ -536,8 +537,8 @@ public final class Ec2Queries implements ClusterSearch {
      * (boto/boto3#1776), and would then page through all public snapshots. The ids limit the size of the response.
      */
     private List<Snapshot> snapshots(String doing, Collection<String> ids, List<String> restorableBy) {
-        return inBatches(ids, batch -> paged(doing, token -> page(ec2.describeSnapshots(
-                r -> r.restorableByUserIds(restorableBy).filters(filter("snapshot-id", batch)).nextToken(token)))));
+        return inBatches(ids, batch -> paged(doing, token -> page(
+                r -> r.restorableByUserIds(restorableBy).filters(filter("snapshot-id", batch)).nextToken(token))));
     }
 
     /** The snapshots of one set of one cluster, in whatever state. */
@@ -578,29 +579,28 @@ public final class Ec2Queries implements ClusterSearch {
     /** The facts with all that EC2 can tell of these clusters: their nodes, and their snapshots. */
     @Override
     public Facts withAllOf(List<String> clusters, Facts facts) {
-        Facts all = withNodes(facts);
-        for (String cluster : clusters) {
-            all = withSnapshots(all, cluster);
-        }
-        return all;
+        return withSnapshots(withNodes(facts), clusters);
     }
 
     /**
-     * The facts with every snapshot that may hold data of the cluster, whoever took it. Its tags tell, or it is of a volume that
-     * the cluster has or had, or a volume was made from it.
+     * The facts with every snapshot that may hold data of these clusters, whoever took it. Its tags tell, or it is of a volume that
+     * a cluster has or had, or a volume was made from it.
      */
-    private Facts withSnapshots(Facts facts, String cluster) {
-        Facts recorded = facts.withSnapshots(etcdSnapshots().of(cluster));
+    private Facts withSnapshots(Facts facts, List<String> clusters) {
+        Facts recorded = facts.withSnapshots(clusters.stream().flatMap(cluster -> etcdSnapshots().of(cluster).stream()).toList());
         Set<String> origins = new TreeSet<>();
         for (Volume volume : facts.volumes()) {
-            if (Clusters.hasTagsOfNode(cluster, volume) && volume.snapshot().startsWith("snap-")) {
+            if (volume.snapshot().startsWith("snap-") && clusters.stream().anyMatch(c -> Clusters.hasTagsOfNode(c, volume))) {
                 origins.add(volume.snapshot());
             }
         }
         origins.removeAll(recorded.snapshots().keySet());
         Facts all = recorded.withSnapshots(snapshots(origins));
-        List<Snapshot> current = snapshotsOfVolumes(new Clusters(all).everHad(cluster));
-        return all.withoutSnapshots(current).withSnapshots(current);
+        Clusters index = new Clusters(all);
+        Set<String> volumes = new TreeSet<>();
+        clusters.forEach(cluster -> volumes.addAll(index.everHad(cluster)));
+        List<Snapshot> current = snapshotsOfVolumes(volumes);
+        return all.withCurrent(current);
     }
 
     /** Those of the snapshots that the account may copy: its own, and others' that are shared with it. */
@@ -656,9 +656,6 @@ public final class Ec2Queries implements ClusterSearch {
             Page<Snapshot> page = snapshotPage(token, filters);
             List<Snapshot> records = cluster.map(new EtcdSnapshots(page.items())::recordedFor).orElse(page.items())
                     .stream().map(SnapshotRecord::only).toList();
-            if (page.nextToken() != null) {
-                System.gc(); // the SDK leaves 140 MB of objects per full page, and the JVM would rather grow than clear them
-            }
             return new Page<>(records, page.nextToken());
         });
     }
@@ -693,8 +690,10 @@ public final class Ec2Queries implements ClusterSearch {
         return described(doing, page -> false, filters);
     }
 
-    private Page<Snapshot> page(DescribeSnapshotsResponse reply) {
-        return new Page<>(reply.snapshots().stream().map(this::snapshot).toList(), reply.nextToken());
+    private Page<Snapshot> page(Consumer<DescribeSnapshotsRequest.Builder> request) {
+        FlatReply reply = new FlatReply("snapshotSet");
+        ec2.describeSnapshots(request.andThen(r -> r.overrideConfiguration(reply::receive)));
+        return new Page<>(reply.page().items().stream().map(this::snapshot).toList(), reply.page().nextToken());
     }
 
     /** @param isEnough whether the pages up to this one tell all that is asked */
@@ -707,7 +706,7 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private Page<Snapshot> snapshotPage(String token, Filter... filters) {
-        return page(ec2.describeSnapshots(r -> r.ownerIds("self").maxResults(MOST_ITEMS).filters(filters).nextToken(token)));
+        return page(r -> r.ownerIds("self").maxResults(MOST_ITEMS).filters(filters).nextToken(token));
     }
 
     private <T> T ask(String doing, Supplier<T> call) {
@@ -762,26 +761,26 @@ public final class Ec2Queries implements ClusterSearch {
                 tags(i.tags()), i.launchTime() == null ? Instant.MAX : i.launchTime());
     }
 
-    private Snapshot snapshot(software.amazon.awssdk.services.ec2.model.Snapshot s) {
-        boolean isCopy = SnapshotRecord.OF_COPY.equals(s.volumeId());
-        Map<String, String> tags = isCopy ? CopiedTags.corrected(tags(s.tags()), text(s.description()), region) : tags(s.tags());
-        Instant start = present(s.startTime(), "startTime");
-        return new Snapshot(present(s.snapshotId(), "snapshotId"), text(s.volumeId()), text(s.stateAsString()),
-                percent(s.progress()), isCopy ? SnapshotRecord.startAtOfCopy(tags, start) : SnapshotRecord.startAt(tags, start),
-                number(s.volumeSize()), Boolean.TRUE.equals(s.encrypted()), text(s.kmsKeyId()),
-                s.storageTier() == null ? "standard" : s.storageTierAsString(), text(s.ownerId()), tags,
-                text(s.stateMessage()));
+    /** The fields have the names of the EC2 API reference, "Snapshot". */
+    private Snapshot snapshot(FlatReply.Item item) {
+        Map<String, String> s = item.fields();
+        boolean isCopy = SnapshotRecord.OF_COPY.equals(s.get("volumeId"));
+        Map<String, String> tags = isCopy ? CopiedTags.corrected(item.tags(), text(s.get("description")), region) : item.tags();
+        Instant start = DateUtils.parseIso8601Date(present(s.get("startTime"), "startTime"));
+        return new Snapshot(present(s.get("snapshotId"), "snapshotId"), text(s.get("volumeId")), text(s.get("status")),
+                percent(s.get("progress")), isCopy ? SnapshotRecord.startAtOfCopy(tags, start) : SnapshotRecord.startAt(tags, start),
+                Integer.parseInt(s.getOrDefault("volumeSize", "0")), Boolean.parseBoolean(s.get("encrypted")), text(s.get("kmsKeyId")),
+                s.getOrDefault("storageTier", "standard"), text(s.get("ownerId")), tags, text(s.get("statusMessage")));
     }
 
     static Map<String, String> tags(List<Tag> tags) {
         Map<String, String> values = new HashMap<>();
-        // The snapshots of a fleet repeat the same texts a million times.
-        tags.forEach(tag -> values.put(tag.key().intern(), text(tag.value()).intern()));
+        tags.forEach(tag -> values.put(tag.key(), text(tag.value())));
         return values;
     }
 
     static int percent(String progress) {
-        String digits = text(progress).replaceAll("\\D", "");
+        String digits = NO_DIGIT.matcher(text(progress)).replaceAll("");
         return digits.isEmpty() ? 0 : Integer.parseInt(digits);
     }
 

@@ -118,19 +118,16 @@ record CurrentSettings(
     private VolumeSettings following(Volume peer, VolumeSettings recorded) {
         VolumeSettings now = VolumeSettings.of(peer);
         boolean isUnchanged =
-                facts.snapshots().values().stream()
-                        .filter(snapshot -> isInSameSet(snapshot, request.memberOf(peer)))
+                source.snapshot().flatMap(own -> own.record().set()).stream()
+                        .flatMap(set -> facts.snapshotsOfSet(set).stream())
+                        .filter(snapshot -> mayBeOf(snapshot, request.memberOf(peer)))
                         .map(VolumeSpec::recordedOn)
                         .anyMatch(original -> original.matches(now));
         return isUnchanged ? recorded : now;
     }
 
-    private boolean isInSameSet(Snapshot snapshot, String member) {
-        Optional<String> set = source.snapshot().flatMap(own -> SnapshotRecord.of(own).set());
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
-        return set.isPresent()
-                && record.set().equals(set)
-                && !record.contradicts(request.cluster(), request.etcd(), member);
+    private boolean mayBeOf(Snapshot snapshot, String member) {
+        return !snapshot.record().contradicts(request.cluster(), request.etcd(), member);
     }
 
     /** A setting that the spec omits stays as it is. */

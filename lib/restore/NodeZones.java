@@ -231,7 +231,7 @@ final class NodeZones {
     private List<Volume> volumesOf(String member) {
         List<Volume> volumes = new ArrayList<>(facts.volumes());
         volumes.removeIf(
-                volume -> !belongsToCluster(volume) || !Membership.isOfMember(volume, member));
+                volume -> !Membership.isOfMember(volume, member) || !belongsToCluster(volume));
         return volumes;
     }
 

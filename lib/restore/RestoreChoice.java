@@ -57,6 +57,9 @@ final class RestoreChoice {
     private final List<EtcdCluster> statuses;
     private final Options options;
 
+    /** What the tags of all sets show. */
+    private final Set<Generation> generationsOfSets = new TreeSet<>();
+
     /**
      * @param judgement based on facts that include the snapshots of all sets
      * @param sets all snapshot sets of the cluster, newest first
@@ -81,6 +84,8 @@ final class RestoreChoice {
             sets.forEach(set -> wanted.add(set.etcd()));
         }
         this.statuses = judgement.judge(wanted);
+        sets.forEach(
+                set -> set.parts().forEach(part -> detect(part.snapshot(), generationsOfSets)));
     }
 
     /**
@@ -605,22 +610,19 @@ final class RestoreChoice {
         if (options.generation().isPresent()) {
             return options.generation().get();
         }
-        List<Snapshot> all = new ArrayList<>(snapshots);
-        sets.forEach(set -> all.addAll(set.snapshots()));
-        Set<Generation> detected = new TreeSet<>();
+        Set<Generation> detected = new TreeSet<>(generationsOfSets);
         ledger.knownGeneration().ifPresent(detected::add);
-        for (Snapshot snapshot : all) {
-            Set<String> keys = snapshot.tags().keySet();
-            if (keys.stream().anyMatch(this::showsGeneration)) {
-                detected.add(Generation.detect(cluster, List.of(snapshot.tags())));
-            }
-        }
+        snapshots.forEach(snapshot -> detect(snapshot, detected));
         return detected.isEmpty() ? Generation.ETCD_MANAGER : Collections.max(detected);
     }
 
-    private boolean showsGeneration(String key) {
-        return key.equals(LiveTags.KUBERNETES_CLUSTER)
-                || key.equals(LiveTags.ROLE_CONTROL_PLANE)
-                || key.equals(LiveTags.clusterKey(cluster));
+    private void detect(Snapshot snapshot, Set<Generation> detected) {
+        Map<String, String> tags = snapshot.tags();
+        if (!detected.contains(Generation.ETCD_MANAGER)
+                && (tags.containsKey(LiveTags.KUBERNETES_CLUSTER)
+                        || tags.containsKey(LiveTags.ROLE_CONTROL_PLANE)
+                        || tags.containsKey(LiveTags.clusterKey(cluster)))) {
+            detected.add(Generation.detect(cluster, List.of(tags)));
+        }
     }
 }

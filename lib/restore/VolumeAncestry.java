@@ -31,15 +31,12 @@ import java.util.TreeMap;
 record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
     /** Warns if an earlier restore discarded writes that this set contains. */
     Optional<Problem> discardWarning(String name) {
-        for (SnapshotSet set : sets) {
-            for (Part part : set.parts()) {
-                Optional<String> restore = discardingRestore(set, part);
-                if (restore.isPresent() && set.set().equals(name)) {
-                    return Optional.of(discardWarning(name, restore.get()));
-                }
-            }
-        }
-        return Optional.empty();
+        return sets.stream()
+                .filter(set -> set.set().equals(name))
+                .flatMap(set -> set.parts().stream().map(part -> discardingRestore(set, part)))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(restore -> discardWarning(name, restore));
     }
 
     private static Problem discardWarning(String set, String restore) {

@@ -43,6 +43,7 @@ public final class OtherTools {
     private final String cluster;
     private final Facts facts;
     private final List<Snapshot> snapshots = new ArrayList<>();
+    private final Map<String, List<Snapshot>> bySource = new HashMap<>();
 
     /** By etcd cluster and volume. */
     private final Map<String, Map<String, Source>> sources = new TreeMap<>();
@@ -51,12 +52,11 @@ public final class OtherTools {
 
     /**
      * @param sets those of this collection
-     * @param snapshots of the cluster's volumes, whoever took them
+     * @param snapshots of the cluster's volumes, whoever took them, newest first
      * @param facts with the volumes of the region, which show where a restore went back behind a
      *     snapshot
      */
-    OtherTools(
-            String cluster, List<SnapshotSet> sets, Collection<Snapshot> snapshots, Facts facts) {
+    OtherTools(String cluster, List<SnapshotSet> sets, List<Snapshot> snapshots, Facts facts) {
         this.cluster = cluster;
         this.facts = facts;
         for (Snapshot snapshot : snapshots) {
@@ -64,15 +64,21 @@ public final class OtherTools {
             boolean hasData = !isBlank && !SnapshotRecord.isMaybeEmpty(snapshot);
             if (snapshot.isCompleted() && hasData) {
                 this.snapshots.add(snapshot);
+                bySource.computeIfAbsent(snapshot.source(), any -> new ArrayList<>()).add(snapshot);
             }
         }
-        this.snapshots.sort(Comparator.comparing(Snapshot::startAt).reversed());
         for (SnapshotSet set : SnapshotSets.newest(sets)) {
             set.parts().forEach(part -> add(set.etcd(), part, part.snapshot().startAt()));
             members.put(set.etcd(), set.membersExpected());
         }
         recordedByOthers(Set.copyOf(sources.keySet()));
         ofCurrentVolumes();
+    }
+
+    static List<Snapshot> newestFirst(Collection<Snapshot> snapshots) {
+        return snapshots.stream()
+                .sorted(Comparator.comparing(Snapshot::startAt).reversed())
+                .toList();
     }
 
     /** The only way to use one snapshot of several members, or one that nothing identifies. */
@@ -139,7 +145,7 @@ public final class OtherTools {
         for (Snapshot snapshot : snapshots) {
             SnapshotRecord record = SnapshotRecord.of(snapshot);
             boolean isOurs = record.cluster().equals(Optional.of(cluster));
-            if (record.membership().isEmpty() || !isOurs || record.set().isPresent()) {
+            if (record.set().isPresent() || !isOurs || record.membership().isEmpty()) {
                 continue;
             }
             Membership member = record.membership().get();
@@ -180,6 +186,8 @@ public final class OtherTools {
                 left.put(volume.id(), volume);
             }
         }
+        List<Snapshot> restored =
+                snapshots.stream().filter(each -> !facts.createdFrom(each.id()).isEmpty()).toList();
         for (Snapshot snapshot : snapshots) {
             for (String etcd : sources.keySet()) {
                 Map<String, Source> ofEtcd = sources.get(etcd);
@@ -188,7 +196,7 @@ public final class OtherTools {
                 if (source != null
                         && snapshot.startAt().isAfter(source.since)
                         && (volume == null || isOutOfReach(volume, snapshot, etcd))
-                        && !isGivenUp(snapshot, ofEtcd.keySet(), facts.volumes())) {
+                        && !isGivenUp(snapshot, ofEtcd.keySet(), restored)) {
                     return Optional.of(snapshot);
                 }
             }
@@ -216,23 +224,24 @@ public final class OtherTools {
      * Whether a restore went back behind the snapshot, so that the etcd cluster went on without it.
      *
      * @param siblings the volumes of the etcd cluster's members
+     * @param restored the snapshots that volumes were created from
      */
-    private boolean isGivenUp(Snapshot snapshot, Set<String> siblings, List<Volume> volumes) {
-        Set<String> older = new HashSet<>();
-        for (Snapshot other : snapshots) {
+    private boolean isGivenUp(Snapshot snapshot, Set<String> siblings, List<Snapshot> restored) {
+        List<Volume> fromOlder = new ArrayList<>();
+        for (Snapshot other : restored) {
             boolean isOf = siblings.contains(SnapshotRecord.sourceVolume(other));
             if (isOf && other.startAt().isBefore(snapshot.startAt())) {
-                older.add(other.id());
+                fromOlder.addAll(facts.createdFrom(other.id()));
             }
         }
-        for (Volume volume : volumes) {
+        for (Volume volume : fromOlder) {
             Optional<String> source = volume.tag(OwnTags.RUN).map(Restores::source);
             boolean isOfThisSet = source.equals(Optional.of(snapshot.id()));
             if (isOfThisSet || !volume.createdAt().isAfter(snapshot.startAt())) {
                 continue;
             }
             boolean isOfMember = EtcdTag.isOn(volume) || source.isPresent();
-            if (isOfMember && older.contains(volume.snapshot())) {
+            if (isOfMember) {
                 return true;
             }
         }
@@ -276,12 +285,8 @@ public final class OtherTools {
     }
 
     private Optional<Snapshot> newestOf(String volume, Instant until) {
-        for (Snapshot snapshot : snapshots) {
-            boolean isOf = SnapshotRecord.sourceVolume(snapshot).equals(volume);
-            if (isOf && !snapshot.startAt().isAfter(until)) {
-                return Optional.of(snapshot);
-            }
-        }
-        return Optional.empty();
+        return bySource.getOrDefault(volume, List.of()).stream()
+                .filter(snapshot -> !snapshot.startAt().isAfter(until))
+                .findFirst();
     }
 }

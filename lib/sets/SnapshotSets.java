@@ -80,15 +80,20 @@ public final class SnapshotSets {
         }
         List<Snapshot> ignored = LeftBehind.in(facts).stream()
                 .filter(copy -> !begun.contains(copy.tags().getOrDefault(OwnTags.SET, ""))).toList();
-        Collection<Snapshot> snapshots = (ignored.isEmpty() ? facts : facts.withoutSnapshots(ignored)).snapshots().values();
-        List<SnapshotSet> sets = of(cluster, List.copyOf(snapshots));
+        Facts used = ignored.isEmpty() ? facts : facts.withoutSnapshots(ignored);
+        Collection<Snapshot> snapshots = used.snapshots().values();
+        List<SnapshotSet> sets = new ArrayList<>(used.ofSnapshots(List.of("sets", cluster), () -> of(cluster, List.copyOf(snapshots))));
+        List<Snapshot> byTime = used.ofSnapshots(List.of("newest first"), () -> OtherTools.newestFirst(snapshots));
         List<SnapshotSet> all = new ArrayList<>();
-        new OtherTools(cluster, sets, snapshots, facts).newest()
-                .ifPresent(newest -> all.addAll(upTo(newest, cluster, snapshots, facts)));
+        new OtherTools(cluster, sets, byTime, facts).newest()
+                .ifPresent(newest -> all.addAll(upTo(newest, cluster, used)));
         for (Snapshot snapshot : snapshots) {
             if (begun.contains(snapshot.id()) && all.stream().noneMatch(set -> set.set().equals(snapshot.id()))) {
-                all.addAll(upTo(snapshot, cluster, snapshots, facts));
+                all.addAll(upTo(snapshot, cluster, used));
             }
+        }
+        if (all.isEmpty()) {
+            return sets;
         }
         sets.removeAll(all);
         all.addAll(sets);
@@ -96,9 +101,17 @@ public final class SnapshotSets {
     }
 
     /** What came later is left out, so that the same name always means the same snapshots. */
+    private static List<SnapshotSet> upTo(Snapshot last, String cluster, Facts facts) {
+        List<Snapshot> until = facts.ofSnapshots(List.of("until", last.id()),
+                () -> facts.snapshots().values().stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList());
+        List<SnapshotSet> sets = facts.ofSnapshots(List.of("sets until", last.id(), cluster), () -> of(cluster, until));
+        return new OtherTools(cluster, sets, OtherTools.newestFirst(until), facts).upTo(last);
+    }
+
+    /** The same among these snapshots. */
     public static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
         List<Snapshot> until = snapshots.stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList();
-        return new OtherTools(cluster, of(cluster, until), until, facts).upTo(last);
+        return new OtherTools(cluster, of(cluster, until), OtherTools.newestFirst(until), facts).upTo(last);
     }
 
     private static Instant later(Instant one, Instant other) {
@@ -109,7 +122,7 @@ public final class SnapshotSets {
     public static List<SnapshotSet> newest(List<SnapshotSet> newestFirst) {
         Map<String, SnapshotSet> newest = new LinkedHashMap<>();
         for (SnapshotSet set : newestFirst) {
-            if (mayBringQuorum(set)) {
+            if (!newest.containsKey(set.etcd()) && mayBringQuorum(set)) {
                 newest.putIfAbsent(set.etcd(), set);
             }
         }

@@ -50,6 +50,12 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
                 stranded.remove(source.volume()); // Another set would not name a member either.
             }
         }
+        Set<List<Optional<String>>> withGoneVolume = new HashSet<>();
+        for (Snapshot snapshot : state.snapshots()) {
+            if (state.facts().isGone(snapshot.volume())) {
+                withGoneVolume.add(setAndEtcd(snapshot));
+            }
+        }
         Set<String> saved = new HashSet<>();
         for (Snapshot snapshot : state.snapshots()) {
             boolean isRecent = snapshot.startAt().isAfter(state.now().minus(RECENT));
@@ -63,7 +69,7 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
                                         state.facts(), state.cluster(), snapshot, volume);
                 isPartial |= isSource && !hasAllData;
             }
-            boolean isUpToDate = isRecent && !isBeforeLoss(snapshot);
+            boolean isUpToDate = isRecent && !isBeforeLoss(snapshot, withGoneVolume);
             if (isUpToDate && !isPartial && !snapshot.isFailed()) {
                 saved.add(snapshot.volume());
             }
@@ -84,7 +90,7 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
      * Whether its set includes a volume whose loss ended the quorum. The membership may have
      * changed since then, which only a survivor's current data shows.
      */
-    private boolean isBeforeLoss(Snapshot snapshot) {
+    private boolean isBeforeLoss(Snapshot snapshot, Set<List<Optional<String>>> withGoneVolume) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
         boolean isLost = false;
         for (EtcdCluster etcd : selected) {
@@ -92,19 +98,11 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
             boolean mayBelong = record.etcd().orElse(etcd.etcd()).equals(etcd.etcd());
             isLost |= etcd.verdict() == Verdict.LOST && mayBelong;
         }
-        if (!isLost || record.set().isEmpty()) {
-            return false;
-        }
-        for (Snapshot other : state.snapshots()) {
-            SnapshotRecord otherRecord = SnapshotRecord.of(other);
-            boolean isInSameSet =
-                    otherRecord.set().equals(record.set())
-                            && otherRecord.etcd().equals(record.etcd());
-            if (isInSameSet && state.facts().isGone(other.volume())) {
-                return true;
-            }
-        }
-        return false;
+        return isLost && record.set().isPresent() && withGoneVolume.contains(setAndEtcd(snapshot));
+    }
+
+    private static List<Optional<String>> setAndEtcd(Snapshot snapshot) {
+        return List.of(snapshot.record().set(), snapshot.record().etcd());
     }
 
     /** Little or nothing has been written to such a volume since its source snapshot. */
