@@ -3,10 +3,13 @@ package change;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import aws.AwsFailure;
 import cluster.Facts;
@@ -30,6 +33,8 @@ public final class PlanExecution {
     private final List<PlannedChange> planned;
     /** Of the change at the same place. */
     private final List<Status> statuses = new ArrayList<>();
+    /** By target. Pruning can plan tens of thousands of changes. */
+    private final Map<String, List<Integer>> placesOf;
     private AwsFailure failure;
     private Optional<ChangeMaker.Workaround> workaround = Optional.empty();
 
@@ -42,6 +47,7 @@ public final class PlanExecution {
         this.report = report;
         this.say = say;
         this.planned = new ArrayList<>(plan.changes());
+        this.placesOf = IntStream.range(0, planned.size()).boxed().collect(Collectors.groupingBy(n -> planned.get(n).target()));
         report.changes().plan(plan);
         Set<PlannedChange> toMake = new HashSet<>(open);
         planned.forEach(c -> statuses.add(toMake.contains(c) ? Status.PLANNED : Status.ALREADY));
@@ -181,8 +187,10 @@ public final class PlanExecution {
 
     /** A new resource has an id from now on, for this change and for those that follow. */
     private void name(String target, String resource) {
-        planned.replaceAll(change -> change.target().equals(target) ? change.on(resource) : change);
-        show();
+        for (int n : placesOf.get(target)) {
+            planned.set(n, planned.get(n).on(resource));
+            report.changes().set(n, shown(n));
+        }
     }
 
     /** No further change is made yet, and none will be if a guard refuses. */
@@ -193,16 +201,16 @@ public final class PlanExecution {
 
     private void set(int n, Status status) {
         statuses.set(n, status);
-        show();
+        report.changes().set(n, shown(n));
     }
 
     private void show() {
-        List<Change> changes = new ArrayList<>();
-        for (PlannedChange c : planned) {
-            changes.add(new Change(c.action().word(), c.resource(), c.etcd(), c.member(), c.reason(), c.before(), c.after(),
-                    statuses.get(changes.size())));
-        }
-        report.changes().replace(changes);
+        report.changes().replace(IntStream.range(0, planned.size()).mapToObj(this::shown).toList());
+    }
+
+    private Change shown(int n) {
+        PlannedChange c = planned.get(n);
+        return new Change(c.action().word(), c.resource(), c.etcd(), c.member(), c.reason(), c.before(), c.after(), statuses.get(n));
     }
 
     private static String who(PlannedChange change) {

@@ -12,8 +12,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Groups other tools' snapshots into snapshot sets, under names that restore-volume accepts. */
 public final class OtherToolRuns {
@@ -29,11 +37,13 @@ public final class OtherToolRuns {
                 ungrouped.add(snapshot);
             }
         }
+        Collection<NavigableMap<Instant, Snapshot>> series = series(cluster, all);
         List<SnapshotSet> runs = new ArrayList<>();
         while (!ungrouped.isEmpty()) {
             Snapshot last = ungrouped.last();
             Instant start = last.startAt().minus(OtherTools.ONE_RUN);
-            for (SnapshotSet set : SnapshotSets.upTo(last, cluster, all, facts)) {
+            for (SnapshotSet set :
+                    SnapshotSets.upTo(last, cluster, latest(series, last, facts), facts)) {
                 // An etcd cluster that this run skipped is filled in with older snapshots.
                 List<Snapshot> ofRun =
                         set.snapshots().stream()
@@ -47,5 +57,57 @@ public final class OtherToolRuns {
             ungrouped.remove(last);
         }
         return runs;
+    }
+
+    /** Within a series, a later snapshot can stand for every earlier one. */
+    private static Collection<NavigableMap<Instant, Snapshot>> series(
+            String cluster, Collection<Snapshot> all) {
+        Set<String> inQuorumSet = new HashSet<>();
+        SnapshotSets.of(cluster, List.copyOf(all)).stream()
+                .filter(SnapshotSets::mayBringQuorum)
+                .forEach(
+                        set -> set.snapshots().forEach(snapshot -> inQuorumSet.add(snapshot.id())));
+        Map<List<Object>, NavigableMap<Instant, Snapshot>> series = new HashMap<>();
+        for (Snapshot each : all) {
+            Object tags =
+                    each.record().set().isEmpty() ? each.record() : inQuorumSet.contains(each.id());
+            List<Object> kind =
+                    List.of(
+                            each.volume(),
+                            each.source(),
+                            each.isCompleted(),
+                            SnapshotRecord.isMaybeEmpty(each),
+                            tags);
+            series.computeIfAbsent(kind, any -> new TreeMap<>()).putIfAbsent(each.startAt(), each);
+        }
+        return series.values();
+    }
+
+    /**
+     * The few snapshots that decide what a run consists of: the last of each series, with their
+     * whole sets. It takes two, because the run may end in the middle of a set.
+     */
+    private static Collection<Snapshot> latest(
+            Collection<NavigableMap<Instant, Snapshot>> series, Snapshot last, Facts facts) {
+        Map<String, Snapshot> latest = new TreeMap<>(Map.of(last.id(), last));
+        series.stream()
+                .flatMap(
+                        each ->
+                                Stream.iterate(
+                                                each.floorEntry(last.startAt()),
+                                                Objects::nonNull,
+                                                entry -> each.lowerEntry(entry.getKey()))
+                                        .limit(2))
+                .map(Map.Entry::getValue)
+                .flatMap(
+                        each ->
+                                each
+                                        .record()
+                                        .set()
+                                        .map(facts::snapshotsOfSet)
+                                        .orElse(List.of(each))
+                                        .stream())
+                .forEach(each -> latest.put(each.id(), each));
+        return latest.values();
     }
 }

@@ -77,8 +77,8 @@ public record Protection(Kind kind, String brief, String detail) {
         if (snapshot.isArchived()) {
             all.add(new Protection(Kind.ARCHIVED, "archived", id + " is archived"));
         }
-        for (Volume volume : facts.volumes()) {
-            if (volume.exists() && volume.snapshot().equals(id)) {
+        for (Volume volume : facts.createdFrom(id)) {
+            if (volume.exists()) {
                 all.add(
                         new Protection(
                                 Kind.VOLUME, "restored", volume.id() + " was created from it"));

@@ -54,6 +54,10 @@ public final class ChangeSection {
         changes.add(change);
     }
 
+    public synchronized void set(int place, Change change) {
+        changes.set(place, change);
+    }
+
     public synchronized void replace(List<Change> all) {
         changes.clear();
         changes.addAll(all);

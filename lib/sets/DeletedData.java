@@ -9,8 +9,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -89,6 +92,7 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
         private final Map<String, Membership> owners = new HashMap<>();
         private final Map<String, List<Snapshot>> byVolume = new HashMap<>();
         private final Map<Membership, Instant> latest = new HashMap<>();
+        private final Map<String, NavigableMap<String, Instant>> runs = new HashMap<>();
         private final Set<String> partlyKept = new HashSet<>();
 
         Records(List<EtcdCluster> judged, List<Snapshot> recorded) {
@@ -146,9 +150,22 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
             if (!TIMED_SET.matcher(set).matches() || partlyKept.contains(of.etcd() + " " + set)) {
                 return Optional.empty();
             }
-            return byVolume.getOrDefault(volume, List.of()).stream()
-                    .filter(live -> beginOf(setOf(live)).compareTo(beginOf(set)) > 0 && TIMED_SET.matcher(setOf(live)).matches())
-                    .map(live -> live.startAt().minusMillis(1)).min(Comparator.naturalOrder());
+            return Optional.ofNullable(runs.computeIfAbsent(volume, this::runsOf).higherEntry(beginOf(set)))
+                    .map(next -> next.getValue().minusMillis(1));
+        }
+
+        /** By the begin of each run, the earliest snapshot of the volume that it or a later run took. */
+        private NavigableMap<String, Instant> runsOf(String volume) {
+            BinaryOperator<Instant> earlier = BinaryOperator.minBy(Comparator.naturalOrder());
+            NavigableMap<String, Instant> first = new TreeMap<>();
+            byVolume.getOrDefault(volume, List.of()).stream().filter(live -> TIMED_SET.matcher(setOf(live)).matches())
+                    .forEach(live -> first.merge(beginOf(setOf(live)), live.startAt(), earlier));
+            Instant earliest = Instant.MAX;
+            for (Map.Entry<String, Instant> run : first.descendingMap().entrySet()) {
+                earliest = earlier.apply(earliest, run.getValue());
+                run.setValue(earliest);
+            }
+            return first;
         }
 
         private static String beginOf(String set) {

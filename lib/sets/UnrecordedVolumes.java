@@ -15,8 +15,12 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,18 +44,22 @@ record UnrecordedVolumes(
             return List.of();
         }
         Set<Integer> sizes = sizes();
+        Set<String> ids = snapshots().map(Snapshot::id).collect(Collectors.toSet());
+        Predicate<Deleted> isRestored = volume -> ids.contains(volume.source());
+        NavigableSet<Instant> savedAt = new TreeSet<>(snapshots().map(Snapshot::startAt).toList());
+        List<Volume> ofCluster = clusterVolumes();
         Instant lastUse = lastBackup().map(at -> at.minus(LAST_BACKUP_DELAY)).orElse(Instant.MIN);
         List<Deleted> fitting =
                 volumes.stream()
                         .filter(this::isInZone)
-                        .filter(volume -> sizes.contains(volume.sizeGib()) || isRestored(volume))
+                        .filter(isRestored.or(volume -> sizes.contains(volume.sizeGib())))
                         .filter(volume -> volume.createdAt().isBefore(replacedAt()))
                         .filter(volume -> volume.at().isAfter(lastUse))
-                        .filter(volume -> !wasMemberElsewhere(volume))
+                        .filter(volume -> !wasMemberElsewhere(volume, savedAt))
                         .sorted(Comparator.comparing(Deleted::createdAt).thenComparing(Deleted::id))
                         .toList();
         List<Deleted> likely =
-                fitting.stream().filter(it -> isRestored(it) || isOfSameRun(it)).toList();
+                fitting.stream().filter(isRestored.or(it -> isOfSameRun(it, ofCluster))).toList();
         // The volumes of main and events look the same.
         long vacant =
                 vacancies.members().stream().filter(it -> it.member().equals(of.member())).count();
@@ -107,24 +115,20 @@ record UnrecordedVolumes(
                 .filter(each -> SnapshotRecord.of(each).membership().equals(Optional.of(of)));
     }
 
-    private boolean isRestored(Deleted volume) {
-        return snapshots().anyMatch(snapshot -> snapshot.id().equals(volume.source()));
-    }
-
     /** kops creates all volumes of a cluster at once. */
-    private boolean isOfSameRun(Deleted volume) {
-        return clusterVolumes().stream()
+    private static boolean isOfSameRun(Deleted volume, List<Volume> ofCluster) {
+        return ofCluster.stream()
                 .map(Volume::createdAt)
                 .filter(volume.at()::isAfter)
                 .anyMatch(created -> Vacancies.areOfOneRun(created, volume.createdAt()));
     }
 
     /** Whether the member's last snapshot from before the deletion shows it on another volume. */
-    private boolean wasMemberElsewhere(Deleted volume) {
+    private boolean wasMemberElsewhere(Deleted volume, NavigableSet<Instant> savedAt) {
         Instant until = volume.at().isBefore(replacedAt()) ? volume.at() : replacedAt();
-        return snapshots()
-                .map(Snapshot::startAt)
-                .anyMatch(at -> at.isAfter(volume.createdAt()) && at.isBefore(until));
+        return Optional.ofNullable(savedAt.higher(volume.createdAt()))
+                .filter(until::isAfter)
+                .isPresent();
     }
 
     /** When the member got its empty volume. */

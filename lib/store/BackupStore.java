@@ -43,6 +43,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     private static final String SPEC = "control/etcd-cluster-spec";
     private static final String MARKER = "control/etcd-cluster-created";
     private static final Pattern COMMAND = Pattern.compile("control/(.+/)?_command\\.json");
+    private static final Pattern EXPORT = Pattern.compile(".*Z-(9\\d{5}|000000)");
     private static final Pattern BACKUP = Pattern.compile("((?:.+/)?([^/]+))/" + Pattern.quote(BackupFiles.META));
     /** What runbooks/commands.sh puts before the name of a backup, so that etcd-manager does not delete it by its age. */
     public static final String KEPT = "0-kept-";
@@ -112,7 +113,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
 
     /** Whether inspect-snapshot made it. Its first release gave the number 0, which etcd-manager never gives. */
     public static boolean isExport(String backup) {
-        return backup.matches(".*Z-(9\\d{5}|000000)");
+        return EXPORT.matcher(backup).matches();
     }
 
     /** The same store, as if these backups were not there. */
@@ -143,8 +144,9 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
 
     /** A backup is named after its time, and a number follows: {@code 2026-11-21T02:00:00Z-000001}. */
     public static Optional<Instant> time(String backup) {
+        String name = backup.startsWith(KEPT) ? backup.substring(KEPT.length()) : backup;
         try {
-            return Optional.of(Instant.parse(backup.replaceFirst("^" + KEPT, "").replaceFirst("Z-.*", "Z")));
+            return Optional.of(Instant.parse(name.contains("Z-") ? name.substring(0, name.indexOf("Z-") + 1) : name));
         } catch (DateTimeParseException notATime) {
             return Optional.empty();
         }

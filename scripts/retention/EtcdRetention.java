@@ -52,8 +52,12 @@ final class EtcdRetention {
                         .filter(set -> set.etcd().equals(etcd))
                         .sorted(Comparator.comparing(EtcdRetention::time).reversed())
                         .toList();
-        restorable = only(all, set -> Freshness.against(set, List.of(), unusableKeys).isEmpty());
+        restorable = only(all, this::isRestorable);
         withQuorum = only(all, SnapshotSet::hasCompletedQuorum);
+    }
+
+    private boolean isRestorable(SnapshotSet set) {
+        return Freshness.against(set, List.of(), unusableKeys).isEmpty();
     }
 
     String etcd() {
@@ -119,7 +123,7 @@ final class EtcdRetention {
             keep(set.set(), new SetReason("latest restorable", detail));
             needed.add(set.set());
         }
-        for (SnapshotSet set : only(all, each -> !restorable.contains(each))) {
+        for (SnapshotSet set : only(all, Predicate.not(this::isRestorable))) {
             if (restorable.size() < ALWAYS) {
                 String detail = "fewer than " + ALWAYS + " snapshot sets are restorable";
                 keep(set.set(), new SetReason("too few restorable", detail));

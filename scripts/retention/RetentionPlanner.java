@@ -66,6 +66,7 @@ public final class RetentionPlanner {
     /** One for each set and etcd cluster, without those that may not be deleted here. */
     private final List<SnapshotSet> parts;
 
+    private final Map<String, List<SnapshotSet>> partsBySet;
     private final Set<String> removed;
     private final List<EtcdRetention> etcds;
 
@@ -85,6 +86,7 @@ public final class RetentionPlanner {
                 SnapshotSets.of(cluster, seen.snapshots).stream()
                         .filter(part -> !onlyCopies || Copies.isCopy(part))
                         .toList();
+        partsBySet = parts.stream().collect(Collectors.groupingBy(SnapshotSet::set));
         Clusters index = new Clusters(seen.facts.withSnapshots(seen.snapshots));
         removed = RemovedEtcds.of(index, cluster, seen.judged, parts);
         Set<String> names = parts.stream().map(SnapshotSet::etcd).collect(Collectors.toSet());
@@ -238,12 +240,11 @@ public final class RetentionPlanner {
 
     /** No etcd cluster keeps a set that has only snapshots of untagged volumes. */
     private void keepUnassigned(Map<String, List<SetReason>> reasons) {
-        Set<String> assigned = parts.stream().map(SnapshotSet::set).collect(Collectors.toSet());
         for (Map.Entry<String, List<Snapshot>> set : sets.entrySet()) {
             boolean isRecent =
                     set.getValue().get(0).startAt().plus(EtcdRetention.GRACE).isAfter(now);
             if (isRecent
-                    && !assigned.contains(set.getKey())
+                    && !partsBySet.containsKey(set.getKey())
                     && reasons.get(set.getKey()).isEmpty()) {
                 String detail = "it names no etcd cluster, but is less than a day old";
                 reasons.get(set.getKey()).add(new SetReason("incomplete, recent", detail));
@@ -301,7 +302,7 @@ public final class RetentionPlanner {
         if (SnapshotSet.isMarked(sets.get(set))) {
             return new SetReason("deletion started", "an earlier run has started deleting it");
         }
-        List<SnapshotSet> own = parts.stream().filter(part -> part.set().equals(set)).toList();
+        List<SnapshotSet> own = partsBySet.getOrDefault(set, List.of());
         List<String> clauses = new ArrayList<>();
         for (SnapshotSet part : own) {
             if (removed.contains(part.etcd())) {

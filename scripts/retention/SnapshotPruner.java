@@ -2,8 +2,10 @@ package scripts.retention;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import cluster.Plan;
 import cluster.Snapshot;
@@ -20,18 +22,29 @@ import change.Lookout;
  * repeated without harm.
  */
 public final class SnapshotPruner implements ChangeMaker {
-    private final List<PlannedChange> planned;
+    /** By snapshot id, the ids of the snapshots that are deleted together with it. */
+    private final Map<String, List<String>> sets = new HashMap<>();
     private final Lookout lookout;
     private final Ec2Writer writer;
     private final Map<String, Snapshot> seen = new HashMap<>();
-    private final List<PlannedChange> left;
+    private final Set<PlannedChange> left;
+    private final Map<String, PlannedChange> marks = new HashMap<>();
     private Runnable beforeMark = () -> { };
 
     public SnapshotPruner(List<PlannedChange> planned, Lookout lookout, Ec2Writer writer) {
-        this.planned = planned;
         this.lookout = lookout;
         this.writer = writer;
-        this.left = new ArrayList<>(planned);
+        this.left = new LinkedHashSet<>(planned);
+        Map<Map<String, String>, List<String>> bySet = new HashMap<>();
+        for (PlannedChange change : planned) {
+            if (change.action() == PlannedChange.Action.TAG) {
+                marks.put(change.resource(), change);
+            } else { // before a deletion stands its set
+                List<String> set = bySet.computeIfAbsent(change.before(), any -> new ArrayList<>());
+                set.add(change.resource());
+                sets.put(change.resource(), set);
+            }
+        }
     }
 
     /** @param check runs before each attempt to mark a set, and throws if the set must stay */
@@ -41,18 +54,7 @@ public final class SnapshotPruner implements ChangeMaker {
 
     /** The changes that EC2 has not accepted yet. */
     public Plan left() {
-        return new Plan(left);
-    }
-
-    /** The ids of the snapshots that are deleted together with this one: before a deletion stands its set. */
-    private List<String> setOf(String snapshot) {
-        for (PlannedChange deletion : planned) {
-            if (deletion.action() == PlannedChange.Action.DELETE_SNAPSHOT && deletion.resource().equals(snapshot)) {
-                return planned.stream().filter(other -> other.before().equals(deletion.before()))
-                        .map(PlannedChange::resource).toList();
-            }
-        }
-        return List.of(snapshot);
+        return new Plan(List.copyOf(left));
     }
 
     @Override
@@ -72,12 +74,12 @@ public final class SnapshotPruner implements ChangeMaker {
         if (seen.containsKey(change.resource())) {
             return;
         }
-        List<String> set = setOf(change.resource());
+        List<String> set = sets.get(change.resource());
         Retries.make(writer.stop(), () -> writer.backoff().run(() -> {
             beforeMark.run();
             writer.tag(set, change.after());
         }));
-        left.removeIf(other -> other.action() == PlannedChange.Action.TAG && set.contains(other.resource()));
+        set.stream().map(marks::get).forEach(left::remove);
         // Nothing of a set is deleted before EC2 shows every mark.
         if (!Retries.isShown(writer.stop(), Retries.READ_BACK,
                 () -> look(set).stream().filter(SnapshotRecord::isMarked).count() == set.size())) {
@@ -93,7 +95,7 @@ public final class SnapshotPruner implements ChangeMaker {
 
     private void delete(String id) {
         if (!seen.containsKey(id)) { // an earlier run marked the set
-            look(setOf(id));
+            look(sets.get(id));
         }
         Snapshot snapshot = seen.get(id);
         if (snapshot == null) {

@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,13 +70,13 @@ public record Inventory(String etcd, Observation now) {
     /** Newest first, whoever took them. A failed snapshot has no contents. */
     public List<Item> snapshots() {
         Map<String, String> members = membersByVolume();
-        Map<Snapshot, String> found = new HashMap<>();
-        Set<Snapshot> untagged = new HashSet<>(now.facts().snapshots().values());
+        List<Item> found = new ArrayList<>();
+        Set<String> taggedIds = new HashSet<>();
         for (MemberSnapshot tagged : new Clusters(now.facts()).memberSnapshots(now.cluster())) {
-            untagged.remove(tagged.snapshot());
+            taggedIds.add(tagged.snapshot().id());
             if (tagged.member().etcd().equals(etcd)) {
                 String member = tagged.member().member();
-                found.put(tagged.snapshot(), member);
+                found.add(itemOf(tagged.snapshot(), member));
                 members.putIfAbsent(SnapshotRecord.sourceVolume(tagged.snapshot()), member);
             }
         }
@@ -87,13 +86,13 @@ public record Inventory(String etcd, Observation now) {
                     .ifPresent(id -> members.putIfAbsent(id, claim.member()));
         }
         members.remove(SnapshotRecord.OF_COPY);
-        for (Snapshot snapshot : untagged) {
-            Optional.ofNullable(members.get(SnapshotRecord.sourceVolume(snapshot)))
-                    .ifPresent(member -> found.put(snapshot, member));
-        }
-        return found.keySet().stream()
-                .filter(snapshot -> !snapshot.isFailed())
-                .map(snapshot -> itemOf(snapshot, found.get(snapshot)))
+        members.forEach(
+                (volume, member) ->
+                        now.facts().snapshotsOf(volume).stream()
+                                .filter(snapshot -> !taggedIds.contains(snapshot.id()))
+                                .forEach(snapshot -> found.add(itemOf(snapshot, member))));
+        return found.stream()
+                .filter(item -> !snapshot(item).isFailed())
                 .sorted(Comparator.comparing(Item::time).reversed().thenComparing(Item::name))
                 .toList();
     }

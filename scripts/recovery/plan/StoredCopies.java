@@ -161,7 +161,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
                         .min()
                         .orElse(0);
         List<Rebuild.Data> others = new ArrayList<>(backups());
-        others.removeIf(backup -> periodic.contains(backup) || backup.at() < readUntil);
+        others.removeIf(backup -> BackupStore.isPeriodic(backup.name()) || backup.at() < readUntil);
         copies.addAll(read(others, hasSurvivor, read -> false));
         return copies;
     }
