@@ -94,7 +94,8 @@ public record LambdaHandler(Console console) {
         ObjectMapper json = new ObjectMapper();
         JsonNode report =
                 out.size() == 0 ? json.createObjectNode() : json.readTree(out.toByteArray());
-        console.out().println(report); // one line, which CloudWatch Logs Insights can search
+        JsonNode shown = ShortReport.of(report);
+        console.out().println(shown); // one line, which CloudWatch Logs Insights can search
         String own = console.env().getOrDefault("AWS_REGION", report.path("region").asText());
         boolean areCopies = !own.equals(report.path("region").asText());
         for (Map<String, Object> metric :
@@ -109,9 +110,9 @@ public record LambdaHandler(Console console) {
         boolean isPostponed = isDailyCopy && wasOnlyThrottled(report);
         if (code != 0 && !isSaved && !isPostponed) {
             throw new IllegalStateException(
-                    command + " exited " + code + ": " + outcome + problems(report));
+                    command + " exited " + code + ": " + outcome + problems(shown));
         }
-        reply.write(report.toString().getBytes(StandardCharsets.UTF_8));
+        reply.write(shown.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private static boolean wasOnlyThrottled(JsonNode report) {

@@ -10,6 +10,7 @@
 //SOURCES ScheduleOptions.java
 //SOURCES Scheduled.java
 //SOURCES SecondRegion.java
+//SOURCES ShortReport.java
 //SOURCES Stack.java
 //SOURCES Target.java
 //SOURCES TemplateText.java
