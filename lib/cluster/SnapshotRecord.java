@@ -186,7 +186,7 @@ public record SnapshotRecord(
 
     /** Whether snapshot-all took it while a node held the volume. */
     public static boolean isOfVolumeOnNode(Snapshot snapshot, Volume volume) {
-        return isOwn(snapshot) && sourceVolume(snapshot).equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume);
+        return sourceVolume(snapshot).equals(volume.id()) && isOwn(snapshot) && !isOfVolumeAtRest(snapshot, volume);
     }
 
     /** Whether snapshot-all took it. Another tool may have copied our tags, and adds its own in a name space of AWS. */

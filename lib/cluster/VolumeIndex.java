@@ -32,6 +32,12 @@ final class VolumeIndex extends AbstractList<Volume> {
     }
 
     @Override
+    public boolean contains(Object other) {
+        return other instanceof Volume volume
+                && (volume.equals(byId.get(volume.id())) || all.contains(volume));
+    }
+
+    @Override
     public Volume get(int position) {
         return all.get(position);
     }

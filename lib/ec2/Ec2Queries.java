@@ -240,10 +240,12 @@ public final class Ec2Queries implements ClusterSearch {
      */
     private List<Snapshot> recordsOf(List<Volume> empty, EtcdSnapshots sample) {
         String doing = "describing snapshots of etcd volumes in " + region;
-        boolean isOfFleet = searched.isEmpty() && sample.all().size() >= OF_FLEET;
+        Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
+        // If the filter by time excludes little, the complete search is cheaper, because later reads can use it.
+        boolean excludesMost = sample.all().stream().filter(each -> each.startAt().isBefore(newest)).count() * 2 < sample.all().size();
+        boolean isOfFleet = searched.isEmpty() && sample.all().size() >= OF_FLEET && excludesMost;
         List<Snapshot> records = new ArrayList<>((isOfFleet ? sample : etcdSnapshots()).records());
         if (isOfFleet) {
-            Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
             Optional<Snapshot> known = records.stream().findFirst();
             records.addAll(known.flatMap(one -> recordsAt(doing, TimePrefixes.before(newest), one))
                     .orElseGet(() -> etcdSnapshots().records()));
