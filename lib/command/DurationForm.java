@@ -55,11 +55,23 @@ public final class DurationForm implements ITypeConverter<Duration>, Typed.Form 
     private static final Pattern DECIMAL =
             Pattern.compile("(\\d{1,6}\\.\\d{1,2})([\\s\\p{Z}]*[A-Za-z]+)");
 
+    /** Timers count nanoseconds, which overflow after 292 years. */
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
     @Override
     public Duration convert(String value) {
+        Duration duration = parse(value);
+        if (duration.compareTo(LONGEST) > 0) {
+            throw new TypeConversionException(
+                    AwsSettings.shown(value) + " is longer than the limit of " + shortest(LONGEST));
+        }
+        return duration;
+    }
+
+    private static Duration parse(String value) {
         Matcher decimal = DECIMAL.matcher(value);
         if (decimal.matches()) {
-            BigDecimal unit = BigDecimal.valueOf(convert("1" + decimal.group(2)).toMillis());
+            BigDecimal unit = BigDecimal.valueOf(parse("1" + decimal.group(2)).toMillis());
             return Duration.ofMillis(unit.multiply(new BigDecimal(decimal.group(1))).longValue());
         }
         for (Pattern pattern : List.of(WORDS, ISO)) {
