@@ -201,7 +201,8 @@ public record Lifecycles(
                         : "; to postpone it by "
                                 + Plural.of(rule.days(), "day")
                                 + ": echo '{\"timestamp\":1}' | aws s3 cp - "
-                                + CommandWords.quoted(url);
+                                + CommandWords.quoted(url)
+                                + StoreAcl.of(System.getenv()).option();
         return new Problem(
                 ProblemCode.MARKER_EXPIRES.word(),
                 at.isAfter(now.plus(IMMINENT)) ? Severity.WARNING : ifImminent,

@@ -9,6 +9,7 @@
 //SOURCES Lifecycles.java
 //SOURCES OtherVersion.java
 //SOURCES StateStoreReader.java
+//SOURCES StoreAcl.java
 //SOURCES StoreContents.java
 //SOURCES StoreReader.java
 //SOURCES YamlMapping.java

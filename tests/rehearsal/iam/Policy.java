@@ -18,7 +18,7 @@ public final class Policy {
             "(?:(ForAllValues|ForAnyValue):)?(StringEquals|StringLike|NumericEquals|NumericLessThanEquals|Null|Bool)");
     private static final Pattern KEY = Pattern.compile("aws:(RequestTag|ResourceTag)/.+|aws:TagKeys|aws:RequestedRegion"
             + "|ec2:CreateAction|ec2:SnapshotLockDuration|kms:ViaService|kms:GrantIsForAWSResource"
-            + "|kms:EncryptionContext:aws:s3:arn");
+            + "|kms:EncryptionContext:aws:s3:arn|s3:x-amz-acl");
     /** A character that stands for itself (IAM User Guide, "Variables and tags", "Special characters"). */
     private static final Pattern SPECIAL = Pattern.compile("\\$\\{([*?$])}");
     private static final Pattern PART = Pattern.compile(SPECIAL + "|[*?]|[^*?$]+|\\$");

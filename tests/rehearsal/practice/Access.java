@@ -224,11 +224,15 @@ final class Access {
         return !key.isEmpty() && !key.endsWith(":alias/aws/ebs");
     }
 
-    void checkBucket(String caller, String called, String bucket, String key) {
+    void checkBucket(String caller, String called, String bucket, String key, Optional<String> acl) {
         String operation = called.matches("UploadPart|(Create|Complete)MultipartUpload") ? "PutObject" : called;
         if (!isFree(caller) && !operation.isEmpty()) {
+            Map<String, List<String>> withAcl = acl.map(name -> Map.of("s3:x-amz-acl", List.of(name))).orElse(Map.of());
             ask("s3:" + OF_S3.getOrDefault(operation, operation), bucket.isEmpty() ? "*"
-                    : "arn:aws:s3:::" + bucket + (key.isEmpty() ? "" : "/" + key), Map.of());
+                    : "arn:aws:s3:::" + bucket + (key.isEmpty() ? "" : "/" + key), withAcl);
+            if (acl.isPresent() && !key.isEmpty()) { // S3 API reference, PutObject, "Permissions"
+                ask("s3:PutObjectAcl", "arn:aws:s3:::" + bucket + "/" + key, withAcl);
+            }
             if (rules.refusals.has(new Refusal.EncryptedBuckets()) && OF_BUCKET_KEY.containsKey(operation)) {
                 ask(OF_BUCKET_KEY.get(operation), "arn:aws:kms:" + account.region + ":" + account.id + ":key/of-buckets",
                         Map.of("kms:ViaService", List.of("s3." + account.region + ".amazonaws.com"),

@@ -427,7 +427,7 @@ public final class Cloud implements AutoCloseable {
             throwError(fault);
             checkRegion(authorization, "s3");
             account.access.checkBucket(QueryProtocol.caller(authorization, request.query()), action, request.bucket(),
-                    request.key());
+                    request.key(), Optional.ofNullable(exchange.getRequestHeaders().getFirst("x-amz-acl")));
             answer = buckets.answer(request);
             outcome = outcome(fault);
         } catch (Ec2Error | S3Error error) {
