@@ -37,6 +37,8 @@ public final class Permissions {
     private static final String VIA_SUFFIX = ".amazonaws.com";
     /** No option: the profile names the roles. */
     public static final String ROLE = "role_arn";
+    /** No option: KOPS_STATE_S3_ACL is set. */
+    public static final String ACL = "acl";
     /** The cluster of a template. Its tasks are not escaped: CloudFormation fills this in, and scheduled checks the other values. */
     public static final String CLUSTER_PARAMETER = "${Cluster}";
 
@@ -131,8 +133,8 @@ public final class Permissions {
                     "kms:GenerateDataKey"),
 
             // The names say of which moment the data is, and nothing there is ever replaced.
-            row("WriteBackups", t -> exports(t) && t.has("--yes"), t -> List.of(bucket(t) + "/" + cluster(t).get(0)
-                    + "/backups/etcd/*/*Z-*"), List.of(), "s3:PutObject"),
+            row("WriteBackups", t -> exports(t) && t.has("--yes"), Permissions::exported, List.of(), "s3:PutObject"),
+            row("WriteBackups", t -> exports(t) && t.has("--yes") && t.has(ACL), Permissions::exported, List.of(), "s3:PutObjectAcl"),
 
             row("SnapshotAnyVolume", Permissions::takes, t -> List.of(t.arn("ec2", "*:instance/*"), t.arn("ec2", "*:volume/*")),
                     List.of(), "ec2:CreateSnapshots", "ec2:CreateSnapshot"),
@@ -208,6 +210,7 @@ public final class Permissions {
                     "s3:GetObject"),
             row("KeepBackups", t -> t.is(RECOVER) && readsStore(t), t -> backups(t, "0-kept-*"), List.of(), "s3:PutObject",
                     "s3:PutObjectTagging"),
+            row("KeepBackups", t -> t.is(RECOVER) && readsStore(t) && t.has(ACL), t -> backups(t, "0-kept-*"), List.of(), "s3:PutObjectAcl"),
 
             row("ReadSnapshots", t -> t.is(INSPECT) && !t.has("--file"), Permissions::snapshots,
                     List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.has("--set") ? cluster(t) : List.of()),
@@ -291,6 +294,10 @@ public final class Permissions {
     /** Whether a backup goes into S3, and not into a folder. */
     private static boolean exports(Task t) {
         return t.is(INSPECT) && t.values("--export").stream().anyMatch(url -> url.startsWith("s3://"));
+    }
+
+    private static List<String> exported(Task t) {
+        return List.of(bucket(t) + "/" + cluster(t).get(0) + "/backups/etcd/*/*Z-*");
     }
 
     /** The region of the command, and the region that gets the copies. */

@@ -20,6 +20,7 @@ import report.Outcome;
 import report.Report;
 
 import store.BackupStores;
+import store.StoreAcl;
 
 import java.time.Instant;
 import java.util.List;
@@ -210,6 +211,7 @@ public final class Context {
         Map<String, List<String>> given = invocation.given();
         Optional.ofNullable(env.get("KOPS_STATE_STORE"))
                 .ifPresent(url -> given.putIfAbsent("--state-store", List.of(url)));
+        StoreAcl.of(env).name().ifPresent(acl -> given.put(Permissions.ACL, List.of(acl)));
         List<String> roles = aws().roles(env);
         if (!roles.isEmpty()) {
             given.put(Permissions.ROLE, roles);

@@ -2,6 +2,7 @@ package data;
 
 import image.Content;
 import image.Copy;
+import image.DiskSpace;
 import image.Ext4;
 import image.Inspected;
 
@@ -22,7 +23,7 @@ public final class MemberFiles {
     public static final String DATA = "data";
 
     private static final int PART = 1 << 20;
-    private static final int AHEAD = 24 << 20;
+    private static final int AHEAD = 12 << 20;
 
     private MemberFiles() {}
 
@@ -62,6 +63,7 @@ public final class MemberFiles {
     public static void extract(
             Workplace.ImageSource source, Inspected image, Copy copy, Path folder)
             throws IOException {
+        DiskSpace.require(folder, copy.data().databaseBytes());
         of(
                 source,
                 image,
@@ -75,6 +77,7 @@ public final class MemberFiles {
     public static void extractDatabase(
             Workplace.ImageSource source, Inspected image, Copy copy, Path file)
             throws IOException {
+        DiskSpace.require(file.getParent(), copy.data().databaseBytes());
         of(source, image, volume -> write(volume, copy.folder() + "/" + copy.database(), file));
     }
 
@@ -82,6 +85,7 @@ public final class MemberFiles {
     public static void extractAll(
             Workplace.ImageSource source, Inspected image, Copy copy, Path folder)
             throws IOException {
+        DiskSpace.require(folder, copy.data().databaseBytes());
         Predicate<String> isWanted = name -> name.endsWith(".snap") || name.endsWith("db");
         of(source, image, volume -> write(volume, copy, folder.resolve(DATA), isWanted));
     }

@@ -102,12 +102,7 @@ public final class PackedDatabase {
                             + (LARGEST >> 30)
                             + " GiB");
         }
-        long free = Files.getFileStore(to.toAbsolutePath().getParent()).getUsableSpace();
-        if (free < size) {
-            throw new IOException(
-                    "the backup needs %d MiB, and %d MiB are free"
-                            .formatted(size >> 20, free >> 20));
-        }
+        DiskSpace.require(to.toAbsolutePath().getParent(), size);
         return size;
     }
 

@@ -5,6 +5,7 @@
 //SOURCES Crc32c.java
 //SOURCES Database.java
 //SOURCES DatabaseFile.java
+//SOURCES DiskSpace.java
 //SOURCES EtcdVersion.java
 //SOURCES Ext4.java
 //SOURCES Ext4File.java

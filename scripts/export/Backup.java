@@ -20,9 +20,12 @@ import store.BackupStore;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -73,17 +76,22 @@ public final class Backup {
         return new ObjectMapper().valueToTree(meta).toPrettyString();
     }
 
-    static void write(String text, Path to) throws IOException {
-        try (OutputStream out = PackedDatabase.ownersFile(to)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+    /** Neither a kill nor a power loss leaves a partial file under the final name. */
+    private static void finish(Path part, String name) throws IOException {
+        try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            file.force(true);
         }
+        Files.move(part, part.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** To a file that only its owner may read from the beginning. */
-    static void copy(Path from, Path to) throws IOException {
-        try (OutputStream out = PackedDatabase.ownersFile(to)) {
-            Files.copy(from, out);
+    private static void write(Path database, String meta, Path folder) throws IOException {
+        Path part = folder.resolve("part");
+        PackedDatabase.pack(database, part);
+        finish(part, BackupFiles.DATA);
+        try (OutputStream out = PackedDatabase.ownersFile(part)) {
+            out.write(meta.getBytes(StandardCharsets.UTF_8));
         }
+        finish(part, BackupFiles.META);
     }
 
     /**
@@ -126,13 +134,10 @@ public final class Backup {
                     read -> {
                         CopiedData copied = read.without(from.omissions());
                         long revision = DatabaseFile.of(copied.database()).revision();
-                        Path files = Files.createDirectory(parent.path().resolve(copy.etcd()));
-                        Path data = files.resolve(BackupFiles.DATA);
-                        PackedDatabase.pack(copied.database(), data);
+                        Path files = Files.createTempDirectory(parent.path(), "backup");
                         String version = copy.copy().data().version();
-                        Backup.write(
-                                Backup.meta(version, copy.writtenAt(), copy.members()),
-                                files.resolve(BackupFiles.META));
+                        String meta = Backup.meta(version, copy.writtenAt(), copy.members());
+                        Backup.write(copied.database(), meta, files);
                         return new Exported(
                                 copy,
                                 files,
@@ -140,7 +145,7 @@ public final class Backup {
                                 store,
                                 revision,
                                 copied,
-                                Files.size(data),
+                                Files.size(files.resolve(BackupFiles.DATA)),
                                 from.newerBackup(revision));
                     });
         }

@@ -14,6 +14,7 @@ import etcd.EtcdProgram;
 import etcd.LocalCluster;
 import etcd.PrivateFolder;
 
+import image.DiskSpace;
 import image.EtcdVersion;
 import image.Flaw;
 import image.Revisions;
@@ -43,6 +44,9 @@ public record Copier(
     }
 
     <T> T copy(FoundCopy from, Use<T> use) throws IOException {
+        // The replay of a WAL needs a spare copy of the database.
+        boolean replays = from.copy().entriesAfterDatabase().orElse(0) > 0;
+        DiskSpace.require(here.folder(), from.copy().data().databaseBytes() * (replays ? 2 : 1));
         try (PrivateFolder folder = PrivateFolder.in(here.folder())) {
             if (from.isBackup()) {
                 return use.of(
@@ -88,9 +92,15 @@ public record Copier(
     private CopiedData replayed(CopiedData data, JoinedData joined, EtcdVersion version)
             throws IOException {
         Path asItWas = joined.folder().resolve("db");
+        EtcdProgram etcd;
         try {
-            EtcdProgram etcd = here.programs().of(version);
-            Files.copy(data.database(), asItWas);
+            etcd = here.programs().of(version);
+        } catch (MissingEtcd none) {
+            return data.without(Omission.of(joined.entries(), none.getMessage(), none.remedy()));
+        }
+        DiskSpace.require(here.folder(), Files.size(data.database()));
+        Files.copy(data.database(), asItWas);
+        try {
             replay(etcd, joined);
             here.say()
                     .accept(
@@ -101,11 +111,11 @@ public record Copier(
             return data.readBy(etcd.version());
         } catch (InterruptedIOException interrupted) {
             throw interrupted;
-        } catch (MissingEtcd none) {
-            return data.without(Omission.of(joined.entries(), none.getMessage(), none.remedy()));
         } catch (IOException | Flaw failed) {
             Files.move(asItWas, data.database(), StandardCopyOption.REPLACE_EXISTING);
             return data.without(Omission.of(joined.entries(), failed.getMessage(), ""));
+        } finally {
+            Files.deleteIfExists(asItWas);
         }
     }
 

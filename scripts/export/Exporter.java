@@ -1,5 +1,7 @@
 package scripts.export;
 
+import aws.AwsFailure;
+
 import change.ChangeMaker.ChangeResult;
 import change.PlanExecution;
 import change.PlanOptions;
@@ -30,12 +32,14 @@ import scripts.export.ExportChoice.Chosen;
 
 import store.BackupFiles;
 import store.BackupStore;
+import store.StoreAcl;
 import store.StoreContents;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -294,47 +298,46 @@ public final class Exporter implements AutoCloseable {
     }
 
     private Outcome toFolder(ExportChoice choice) throws IOException {
-        try (PrivateFolder folder = PrivateFolder.in(temporary())) {
-            for (Chosen chosen : choice.newest().values()) {
-                FoundCopy copy = chosen.copy();
-                Path store =
-                        Path.of(options.where).resolve(copy.etcd()).toAbsolutePath().normalize();
-                Files.createDirectories(store, OWNER_ONLY);
-                Exported exported = make(chosen, folder, "file://" + store, names(store));
-                String name = exported.name();
-                move(exported.files(), store.resolve(name));
-                ops.say("Wrote backup " + name + " to " + store);
-                told(exported);
-                String there = backupStoreUrl(copy.etcd()) + "/" + name;
-                if (exported.newerBackup().isPresent()) {
-                    // The older one would give up the writes in between.
-                    ops.report().next(restore(exported.newerBackup().get()));
-                } else {
-                    String from = CommandWords.quoted(store.resolve(name).toString());
-                    ops.report()
-                            .next(
-                                    "aws s3 cp --recursive "
-                                            + from
-                                            + " "
-                                            + CommandWords.quoted(there));
-                    ops.report().next(restore(copy.etcd(), there));
-                }
+        for (Chosen chosen : choice.newest().values()) {
+            String etcd = chosen.copy().etcd();
+            Path store = Path.of(options.where).resolve(etcd).toAbsolutePath().normalize();
+            Exported exported = writeInto(store, chosen);
+            String name = exported.name();
+            ops.say("Wrote backup " + name + " to " + store);
+            told(exported);
+            String there = backupStoreUrl(etcd) + "/" + name;
+            if (exported.newerBackup().isPresent()) {
+                // The older one would give up the writes in between.
+                ops.report().next(restore(exported.newerBackup().get()));
+            } else {
+                List<String> places = List.of(store.resolve(name).toString(), there);
+                ops.report()
+                        .next(
+                                "aws s3 cp --recursive "
+                                        + CommandWords.quoted(places)
+                                        + acl().option());
+                ops.report().next(restore(etcd, there));
             }
         }
         return outcome();
     }
 
-    private static Collection<String> names(Path store) throws IOException {
-        try (Stream<Path> files = Files.list(store)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+    /** The backup is made on the store's file system, so that it appears whole or not at all. */
+    private Exported writeInto(Path store, Chosen chosen) throws IOException {
+        Files.createDirectories(store, OWNER_ONLY);
+        try (PrivateFolder folder = PrivateFolder.in(store)) {
+            Exported exported = make(chosen, folder, "file://" + store, names(store));
+            Files.move(
+                    exported.files(),
+                    store.resolve(exported.name()),
+                    StandardCopyOption.ATOMIC_MOVE);
+            return exported;
         }
     }
 
-    /** The target may be on another file system, and nobody else may read it for a moment. */
-    private static void move(Path files, Path to) throws IOException {
-        Files.createDirectory(to, OWNER_ONLY);
-        for (String name : List.of(BackupFiles.DATA, BackupFiles.META)) {
-            Backup.copy(files.resolve(name), to.resolve(name));
+    private static Collection<String> names(Path store) throws IOException {
+        try (Stream<Path> files = Files.list(store)) {
+            return files.map(file -> file.getFileName().toString()).toList();
         }
     }
 
@@ -390,11 +393,23 @@ public final class Exporter implements AutoCloseable {
             StoreWriter.add(
                     ops.session().connection(),
                     url,
-                    ready.files().resolve(url.substring(url.lastIndexOf('/') + 1)));
+                    ready.files().resolve(url.substring(url.lastIndexOf('/') + 1)),
+                    acl());
             return new ChangeResult(url, false);
+        } catch (AwsFailure failure) {
+            if (failure.kind() == AwsFailure.Kind.DENIED) {
+                String why = "The bucket may demand an ACL.";
+                ops.report()
+                        .add(Problem.warning(ProblemCode.EXPORT_FAILED, url, why, acl().hint()));
+            }
+            throw failure;
         } catch (IOException cannot) {
             throw new UncheckedIOException(cannot);
         }
+    }
+
+    private StoreAcl acl() {
+        return StoreAcl.of(ops.console().env());
     }
 
     private static PlannedChange change(FoundCopy from, String url) {

@@ -6,6 +6,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 import store.Lifecycles;
+import store.StoreAcl;
 import store.StoreReader;
 
 import java.io.FileInputStream;
@@ -25,7 +26,8 @@ public final class StoreWriter {
      * Writes a file, and reads back that all of it is there. S3 takes 5 GiB in one call, which is
      * more than a packed database has.
      */
-    public static void add(Connection connection, String url, Path file) throws IOException {
+    public static void add(Connection connection, String url, Path file, StoreAcl acl)
+            throws IOException {
         StoreReader.Place place = StoreReader.Place.of(url);
         long size = Files.size(file);
         try (StoreReader reader = new StoreReader(connection, StoreReader.LONG)) {
@@ -34,7 +36,10 @@ public final class StoreWriter {
                     () ->
                             reader.s3()
                                     .putObject(
-                                            r -> r.bucket(place.bucket()).key(place.key()),
+                                            r ->
+                                                    r.bucket(place.bucket())
+                                                            .key(place.key())
+                                                            .acl(acl.name().orElse(null)),
                                             RequestBody.fromContentProvider(
                                                     () -> RewindableFile.of(file),
                                                     size,

@@ -1,5 +1,7 @@
 package scripts.schedule;
 
+import command.OutputFile;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +46,8 @@ public record UnitFolder(Path path) {
         Files.createDirectories(path);
         for (Map.Entry<String, String> unit : units.entrySet()) {
             Path file = path.resolve(unit.getKey());
-            Files.writeString(file, withMetricsOf(file, unit.getValue()));
+            new OutputFile(file)
+                    .write(withMetricsOf(file, unit.getValue()).stripTrailing(), line -> {});
         }
     }
 

@@ -3,6 +3,13 @@ package inspect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import disk.DiskTest;
+import disk.Disks;
+import disk.Tier;
+
 import etcd.EtcdProgram;
 
 import inspect.PlainCluster.Volume;
@@ -32,6 +39,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -238,6 +246,60 @@ class ExportChoiceTest {
 
         assertEquals(List.of("BACKUP_NEWER"), ran.warnings());
         assertRestores(newest, ran);
+    }
+
+    @Test
+    void a_bucket_that_demands_an_acl_gets_the_one_of_kops() throws Exception {
+        String[] words =
+                RestoreFixture.with(
+                        command(StateStore.URL, whole), "--cluster", Worlds.CLUSTER, "--yes");
+        Map<String, String> env = new HashMap<>(PATH);
+        env.put("KOPS_STATE_S3_ACL", " bucket-owner-full-control\n");
+        try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
+            Harness withAcl = new Harness(cloud.endpoint()).with(env);
+            JsonNode policy = withAcl.inspect(RestoreFixture.with(words, "--iam-policy")).json();
+            for (JsonNode statement : policy.get("Statement")) {
+                if (statement.path("Sid").asText().equals("WriteBackups")) {
+                    statement
+                            .<ObjectNode>require()
+                            .withObject("/Condition/StringEquals")
+                            .put("s3:x-amz-acl", "bucket-owner-full-control");
+                }
+            }
+            cloud.policy(policy.toString());
+
+            Harness.Ran denied = new Harness(cloud.endpoint()).with(PATH).inspect(words);
+            assertTrue(denied.out().contains("export KOPS_STATE_S3_ACL="), denied.shown());
+            withAcl.inspect(words).mustEnd("done", 0);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void a_full_disk_leaves_no_part_of_a_backup(@TempDir Path pool) throws Exception {
+        try (Disks disks = DiskTest.open(Tier.BLOCK, pool)) {
+            disks.blank("vol-small", 1);
+            Path small = disks.mount("vol-small").folder();
+            Path store = Files.createDirectories(small.resolve("main"));
+            // Leaves two blocks: enough for a folder, and too few for a backup.
+            String fill =
+                    "fallocate -l 8K spare; fallocate -l 1G full; sync -f .; cat /dev/zero >rest; sync -f .; rm spare; sync -f .";
+            new ProcessBuilder("sh", "-c", fill).directory(small.toFile()).start().waitFor();
+            Map<String, String> env = new HashMap<>(PATH);
+            env.put("TMPDIR", small.toString());
+
+            Harness.Ran full =
+                    new Harness(null).with(PATH).inspect(command(small.toString(), whole));
+            Harness.Ran early =
+                    new Harness(null)
+                            .with(env)
+                            .inspect(command(cluster.newPath().toString(), lagging));
+
+            assertEquals(List.of("EXPORT_FAILED"), full.mustEnd("unknown", 22).errors());
+            assertEquals(List.of(), List.of(store.toFile().list()));
+            assertTrue(early.mustEnd("unknown", 22).err().contains("MiB are needed"), early.err());
+            disks.unmount("vol-small");
+        }
     }
 
     @Test

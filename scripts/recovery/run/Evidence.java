@@ -4,6 +4,7 @@ import scripts.recovery.observe.EvidenceFolders;
 import scripts.recovery.observe.IncidentFile;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,22 +32,29 @@ public record Evidence(Path folder) {
 
     /** Saves a file that only its owner can read, because the folder may be the operator's own. */
     void save(String name, String text) throws IOException {
+        save(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void save(String name, byte[] bytes) throws IOException {
         Path part = Files.createTempFile(folder, name, ".part");
-        Files.writeString(part, text);
-        Files.move(part, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Files.write(part, bytes);
+            Files.move(part, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
     }
 
     /** The next record replaces the damaged ones on the nodes. */
     void keepDamaged(Map<String, byte[]> records) throws IOException {
         for (Map.Entry<String, byte[]> record : records.entrySet()) {
             String name = "damaged-" + record.getKey().replaceAll("[^\\w-]+", "_");
-            Files.write(folder.resolve(name), record.getValue());
+            save(name, record.getValue());
         }
     }
 
     void keepUnsaved(byte[] record) throws IOException {
-        Path part = Files.write(folder.resolve(EvidenceFolders.UNSAVED + ".part"), record);
-        Files.move(part, folder.resolve(EvidenceFolders.UNSAVED), StandardCopyOption.ATOMIC_MOVE);
+        save(EvidenceFolders.UNSAVED, record);
     }
 
     /** The cluster has the record, so a copy here could only become outdated. */
