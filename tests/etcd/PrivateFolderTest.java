@@ -1,6 +1,7 @@
 package etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -55,10 +56,50 @@ class PrivateFolderTest {
     void what_a_power_loss_has_left_is_deleted() throws IOException {
         leftover(OF_DEAD_PROCESS + "123", "rwx------");
         leftover(OF_DEAD_PROCESS + "copy.aB3xYz", "rwx------");
+        leftover("etcd-ops-1-123", "rwx------"); // of a container, and a PID 1 is always alive
 
         PrivateFolder.in(parent).close();
 
         assertEquals(List.of(), List.of(parent.toFile().list()));
+    }
+
+    /** Holds a folder until it is killed. */
+    public static void main(String[] args) throws IOException {
+        try (PrivateFolder made = PrivateFolder.in(Path.of(args[0]))) {
+            PrivateFolder.sweep(Path.of(args[0])); // must not release its own lock
+            System.out.println(made.path());
+            System.in.read();
+        }
+    }
+
+    /** Kills the owner with its children, as the end of a container does. */
+    private void assertKeptOnlyWhileOwned(String... command) throws Exception {
+        Process owner = new ProcessBuilder(command).start();
+        Path folder = Path.of(owner.inputReader().readLine());
+        PrivateFolder.sweep(parent);
+        assertTrue(Files.exists(folder));
+
+        owner.descendants().forEach(ProcessHandle::destroyForcibly);
+        owner.destroyForcibly().waitFor();
+        PrivateFolder.sweep(parent);
+        assertFalse(Files.exists(folder));
+    }
+
+    @Test
+    void the_folder_of_another_run_is_kept_as_long_as_it_lives() throws Exception {
+        assertKeptOnlyWhileOwned(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                parent.toString());
+    }
+
+    @Test
+    void the_folder_of_a_shell_is_kept_as_long_as_its_fifo_is_open() throws Exception {
+        Path folder = folder(OF_DEAD_PROCESS + "copy.aB3xYz", "rwx------");
+        String holding = "m=$0/${0##*/}.temporary && mkfifo $m && exec 9<>$m && echo $0 && read _";
+        assertKeptOnlyWhileOwned("sh", "-c", holding, folder.toString());
     }
 
     @Test
@@ -72,8 +113,6 @@ class PrivateFolderTest {
                                 folder(OF_DEAD_PROCESS + "renamed", "rwx------"),
                                 OF_DEAD_PROCESS + "123"),
                         leftover(OF_DEAD_PROCESS + "shared", "rwxr-xr-x"),
-                        leftover("etcd-ops-" + "9".repeat(20) + "-1", "rwx------"),
-                        leftover("etcd-ops-" + ProcessHandle.current().pid() + "-1", "rwx------"),
                         Files.createSymbolicLink(
                                 parent.resolve(link), marked(folder("target", "rwx------"), link)));
 

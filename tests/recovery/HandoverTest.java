@@ -18,6 +18,7 @@ import support.Harness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -74,6 +75,39 @@ class HandoverTest extends ModelFixture {
         outage.recover(command).mustEnd("done", 0);
 
         assertEquals(Combination.keys(Combination.ALL + 1), outage.keys());
+    }
+
+    @Test
+    void an_abandoned_plan_is_deleted_without_another_run() throws IOException {
+        Path folder = kept().get(0);
+        List<ProcessHandle> waiting =
+                ProcessHandle.current()
+                        .descendants()
+                        .filter(
+                                shell ->
+                                        shell.info()
+                                                .commandLine()
+                                                .orElse("")
+                                                .contains(folder + " 3570"))
+                        .toList();
+        assertFalse(waiting.isEmpty());
+
+        waiting.forEach(ProcessHandle::destroy); // A shutdown ends the hour early.
+        waiting.forEach(shell -> shell.onExit().join());
+        assertEquals(List.of(), kept());
+    }
+
+    @Test
+    void an_old_copy_of_another_cluster_is_deleted_and_its_evidence_stays() throws IOException {
+        Path old = Files.createDirectories(home.resolve("incident-old/copies-0123456789ab"));
+        Path saved = Files.createFile(old.resolveSibling("i-1-main.db"));
+        Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rwx------"));
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+
+        outage.recover();
+
+        assertFalse(Files.exists(old));
+        assertTrue(Files.exists(saved));
     }
 
     /** Another user can create it first, if $EVIDENCE is a shared folder. */

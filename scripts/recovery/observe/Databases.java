@@ -76,6 +76,7 @@ public final class Databases implements AutoCloseable {
      * @param subject tells the cluster from all others
      */
     public Databases(Connection connection, Console console, String subject) {
+        PrivateFolder.sweep(PrivateFolder.parent(console.env()));
         this.handover = new Handover(new EvidenceFolders(console.env()), subject);
         this.kept = new KeptReadings(handover, this);
         this.connection = connection;
@@ -308,7 +309,7 @@ public final class Databases implements AutoCloseable {
                                 path ->
                                         console.err()
                                                 .println(
-                                                        "Kept until the next run, with every Secret: "
+                                                        "Kept for up to an hour, with every Secret: "
                                                                 + path));
             }
         } catch (IOException | UncheckedIOException left) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import etcd.Expiry;
 import etcd.PrivateFolder;
 
 import report.Report;
@@ -17,11 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -37,6 +41,11 @@ final class Handover {
             new ObjectMapper()
                     .setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
                     .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE);
+
+    /** With the time to notice and to delete, an hour. */
+    private static final Duration LIFETIME = Duration.ofMinutes(59).plusSeconds(30);
+
+    private static final Pattern NAME = Pattern.compile("copies-[0-9a-f]{12}(-\\d+)?");
     private static final String FACTS = "facts.json";
     private static final String FILES = "files";
 
@@ -47,6 +56,7 @@ final class Handover {
 
     private final String name;
     private final List<Path> earlier;
+    private final List<Path> ofOtherClusters;
     private final Map<String, Entry<?>> entries = new HashMap<>();
 
     /**
@@ -54,11 +64,24 @@ final class Handover {
      */
     Handover(EvidenceFolders folders, String subject) {
         name = "copies-" + Plan.fingerprint(List.of(subject));
-        earlier =
+        Map<Boolean, List<Path>> byIsOwn =
                 folders.all().stream()
-                        .map(folder -> folder.resolve(name))
-                        .filter(PrivateFolder::isPrivate)
-                        .toList();
+                        .flatMap(evidence -> storedIn(evidence).stream())
+                        .collect(
+                                Collectors.partitioningBy(
+                                        found -> found.getFileName().toString().startsWith(name)));
+        earlier = byIsOwn.get(true);
+        ofOtherClusters = byIsOwn.get(false);
+    }
+
+    private static List<Path> storedIn(Path evidence) {
+        try (Stream<Path> files = Files.list(evidence)) {
+            return files.filter(file -> NAME.matcher(file.getFileName().toString()).matches())
+                    .filter(PrivateFolder::isPrivate)
+                    .toList();
+        } catch (IOException none) {
+            return List.of();
+        }
     }
 
     void put(String key, Entry<?> entry) {
@@ -92,36 +115,42 @@ final class Handover {
                 Optional.of(into.resolve(FILES)).filter(Files::exists));
     }
 
-    /** Moves all entries into the evidence folder. Returns their folder if it has a database. */
+    /**
+     * Moves all entries into the evidence folder for an hour. Returns their folder if it has a
+     * database. PID 1 keeps nothing, because the end of its container would end the expiry too.
+     */
     Optional<Path> store(Path evidence) throws IOException {
-        Path folder = evidence.resolve(name);
-        if (entries.isEmpty() || !createPrivate(folder)) {
+        if (entries.isEmpty() || ProcessHandle.current().pid() == 1) {
             return Optional.empty();
         }
+        Optional<Path> folder = createPrivate(evidence);
+        if (folder.isEmpty()) {
+            return folder;
+        }
         try {
+            Expiry.start(folder.get(), LIFETIME);
             for (Map.Entry<String, Entry<?>> entry : entries.entrySet()) {
-                store(entry.getValue(), folder.resolve(nameOf(entry.getKey())));
+                store(entry.getValue(), folder.get().resolve(nameOf(entry.getKey())));
             }
         } catch (IOException | UncheckedIOException noRoom) {
-            deleteIfExists(folder);
+            deleteIfExists(folder.get());
             return Optional.empty();
         }
-        return Optional.of(folder)
-                .filter(
-                        any ->
-                                entries.values().stream()
-                                        .anyMatch(entry -> entry.files.isPresent()));
+        return folder.filter(
+                any -> entries.values().stream().anyMatch(entry -> entry.files.isPresent()));
     }
 
-    private static boolean createPrivate(Path folder) {
+    /** Each has a new name, so that the expiry of an earlier one leaves it alone. */
+    private Optional<Path> createPrivate(Path evidence) {
         try {
             Files.createDirectories(
-                    folder,
+                    evidence,
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rwx------")));
-            return PrivateFolder.isPrivate(folder);
+            return Optional.of(Files.createTempDirectory(evidence, name + "-"))
+                    .filter(PrivateFolder::isPrivate);
         } catch (IOException noRoom) {
-            return false;
+            return Optional.empty();
         }
     }
 
@@ -140,6 +169,18 @@ final class Handover {
             deleteIfExists(folder);
             if (folder.getParent().getFileName().toString().startsWith("incident-")) {
                 folder.getParent().toFile().delete();
+            }
+        }
+        // A reboot has perhaps ended their expiry.
+        for (Path folder : ofOtherClusters) {
+            Duration left =
+                    LIFETIME.minusMillis(
+                            Math.max(
+                                    0,
+                                    System.currentTimeMillis() - folder.toFile().lastModified()));
+            Process expiry = Expiry.start(folder, left);
+            if (left.isNegative()) {
+                expiry.onExit().join();
             }
         }
     }
