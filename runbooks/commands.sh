@@ -43,6 +43,18 @@ run_aws() ( # service, argument...
     aws "$@" ${url:+"--endpoint-url=$url"}
 )
 
+# Writes to the state store with the ACL that kops would use (268927e, util/pkg/vfs/s3fs.go, getRequestACL).
+copy_to_store() ( # source, destination
+    acl=${KOPS_STATE_S3_ACL:+$(printf %s "$KOPS_STATE_S3_ACL" | tr -d '[:space:]')}
+    said=$(run_aws s3 cp --only-show-errors "$1" "$2" ${acl:+"--acl=$acl"} 2>&1) && exit
+    printf '%s\n' "$said" >&2
+    case $acl:$said in
+        :*AccessDenied*) echo 'If the bucket belongs to another account, try: export KOPS_STATE_S3_ACL=bucket-owner-full-control' >&2 ;;
+        *AccessDenied*) echo 'KOPS_STATE_S3_ACL is set, so the write also needs s3:PutObjectAcl' >&2 ;;
+    esac
+    exit 1
+)
+
 # Prints a name for a filter or a query of the AWS CLI. A wildcard, a comma or a quote would widen the search, so each becomes a
 # character that is in no name of kops or AWS.
 search_term() { # name
@@ -579,7 +591,7 @@ keep_backup() { # [backup store], [another backup than the newest]
     [ -n "$to_keep" ] || { echo "No backup found in $store" >&2 && return 1; }
     # The meta file makes a folder count as a backup, so it is copied last.
     for backup_file in etcd.backup.gz _etcd_backup.meta; do
-        run_aws s3 cp --only-show-errors "$store/$to_keep/$backup_file" "$store/0-kept-$to_keep/$backup_file" || return
+        copy_to_store "$store/$to_keep/$backup_file" "$store/0-kept-$to_keep/$backup_file" || return
     done
     echo "kept as 0-kept-$to_keep"
 }
@@ -1167,9 +1179,10 @@ save_logs() ( # node...
     umask 077
     time=$(date -u +%H%M%S)
     for node; do
-        call_node "$node" end_of_log -c 20000000 >"$EVIDENCE/$node-${ETCD:-main}-$time.log" || exit
-        journal=$EVIDENCE/$node-kubelet-$time.log
-        call_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$journal" 2>/dev/null || rm -f "$journal"
+        part=$EVIDENCE/$node-$time.part
+        call_node "$node" end_of_log -c 20000000 >"$part" && mv "$part" "$EVIDENCE/$node-${ETCD:-main}-$time.log" || { rm -f "$part" && exit 1; }
+        call_node "$node" journalctl -u kubelet -n 5000 --no-pager >"$part" 2>/dev/null && mv "$part" "$EVIDENCE/$node-kubelet-$time.log"
+        rm -f "$part"
     done
 )
 
@@ -1429,10 +1442,11 @@ open_copy() { # recovery point, [encryption configuration]
 start_copy() { # recovery point, [encryption configuration]
     [ -n "${1:-}" ] || { echo 'Name a recovery point. Try: ./jbang list-snapshots --all -o table' >&2 && return 1; }
     COPY=$(mktemp -d "${TMPDIR:-/tmp}/etcd-ops-$$-copy.XXXXXX") && : >"$COPY/open" || return
-    : >"$COPY/${COPY##*/}.temporary" # After a power loss, this lets a later command delete the folder.
     # The folder has every Secret. This process deletes it however the shell ends.
     ( (
         trap '' INT TERM HUP
+        # Once nobody has this FIFO open, as after a power loss, a later command deletes the folder.
+        mkfifo "$COPY/fifo" && exec 9<>"$COPY/fifo" && mv "$COPY/fifo" "$COPY/${COPY##*/}.temporary"
         while kill -0 $$ && [ -e "$COPY/open" ]; do sleep 1; done
         while pkill -9 -f "${COPY##*/}/server"; do sleep 1; done
         rm -rf "$COPY"

@@ -475,6 +475,20 @@ class RunbookSafetyTest {
     }
 
     @Test
+    void a_backup_is_kept_with_the_acl_of_kops() throws Exception {
+        shell.program(
+                "aws",
+                "[ \"$6\" = --acl=bucket-owner-full-control ] || { echo '(AccessDenied)' >&2; exit 1; }");
+        Processes.Ended denied = sh("keep_backup s3://b B");
+        assertEquals(1, denied.code());
+        assertTrue(denied.err().contains("export KOPS_STATE_S3_ACL="), denied.err());
+
+        assertEquals(
+                0,
+                sh("KOPS_STATE_S3_ACL=' bucket-owner-full-control'; keep_backup s3://b B").code());
+    }
+
+    @Test
     void a_listing_that_breaks_off_does_not_name_the_newest_backup() throws Exception {
         shell.program("aws", "[ $2 = cp ] || { echo b/2026-01-01/_etcd_backup.meta; exit 255; }");
         assertEquals(1, sh("keep_backup s3://b").code());
