@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //DESCRIPTION Check that the data in snapshots can restore etcd quorum, or export a backup.
 //JAVA 17+
-//RUNTIME_OPTIONS -Xmx512m
+//RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
@@ -27,6 +27,8 @@ import command.ClusterOptions;
 import command.Context;
 import command.ReportingCommand;
 import command.TextForm;
+
+import etcd.PrivateFolder;
 
 import image.Inspected;
 import image.Judged;
@@ -202,6 +204,7 @@ public final class InspectSnapshot extends ReportingCommand {
 
     @Override
     protected Outcome run(Context ops) {
+        PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
         Request request = new Request(snapshots, Optional.ofNullable(set), files, deep, budget);
         Volumes volumes = new Volumes(ops, request);
         try (Exporter exporter = new Exporter(ops, exportOptions, volumes, volumes::cluster)) {

@@ -2,6 +2,7 @@
 //DESCRIPTION Check that each etcd cluster has a recent, restorable snapshot set. Read-only.
 //JAVA 17+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
@@ -155,6 +156,7 @@ public final class VerifySnapshots extends ReportingCommand {
 
     @Override
     protected Outcome run(Context ops) {
+        PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
         Checks checks = checks(ops);
         view = Optional.of(new FreshnessView(ops, checks.sets, checks.stores));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);

@@ -191,7 +191,7 @@ public enum ProblemCode implements ReportCode {
             "restore that backup: recover --to NAME"),
     BACKUP_DAMAGED("a backup of etcd-manager is not restorable",
             "check etcd-manager's log, and restore an older backup: etcd-manager-ctl list-backups"),
-    EXPORT_FAILED("the backup could not be written", "check that the disk has room for three copies of the database"),
+    EXPORT_FAILED("the backup could not be written", "check that the disk has room for two copies of the database, and for the backup"),
     COPY_UNCLEAR("the volumes hold data from several clusters or histories, and it is unclear which one you want",
             "select the data directory with --token TOKEN, or name only the snapshots of one history"),
     NOTHING_LEFT("no copy has a readable database", "try other snapshots of the etcd cluster"),
@@ -299,6 +299,7 @@ public enum ProblemCode implements ReportCode {
     NOT_PROVED("data is lost, members differ, no quorum is up, or a game-day step returned an unexpected exit code", ""),
     NO_ETCD("no compatible etcd binary is installed", "install etcd: apt-get install etcd-server, or brew install etcd"),
     NO_SPACE("not enough local disk space for --start", "use a larger file system: TMPDIR=FOLDER"),
+    NO_MEMORY("the data does not fit into this machine's memory", "use a machine or container with 1 GiB of memory per million keys"),
     NO_CLONE("game-day requires a clone of the repository", "run it from a clone"),
     NO_REHEARSAL("the game day could not run on this machine", ""),
     BUG("unexpected error; please report it", "");

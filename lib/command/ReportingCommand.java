@@ -245,6 +245,10 @@ public abstract class ReportingCommand {
             outcome = fail(ops.awsErrors().explain(failure));
         } catch (ParameterException usage) {
             throw usage; // Some usage errors only show once AWS has answered.
+        } catch (OutOfMemoryError tooLarge) {
+            outcome = fail(new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_MEMORY, "Java's heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB is too small (" + tooLarge.getMessage() + "). Use a machine or container with 1 GiB of memory per million keys",
+                    "free -m"));
         } catch (RuntimeException bug) {
             report.add(Problem.error(ProblemCode.BUG, "", bug.toString()));
             bug.printStackTrace(console.err());

@@ -24,6 +24,9 @@ import java.util.stream.LongStream;
  * because those include every Secret, and takes about 120 MB for a million keys.
  */
 public final class KeyDigest {
+    /** Of the heap, for two digests and their differences: a million keys per GiB of memory. */
+    private static final int BYTES_PER_KEY = 480;
+
     /**
      * The last write to a key.
      *
@@ -82,6 +85,7 @@ public final class KeyDigest {
         private final LongStream.Builder revisions = LongStream.builder();
         private final LongStream.Builder records = LongStream.builder();
         private List<Key> keys = new ArrayList<>();
+        private final long mostKeys = Runtime.getRuntime().maxMemory() / BYTES_PER_KEY;
         private int distinctKeys;
         private long last = 1;
         private long lastGap;
@@ -109,7 +113,7 @@ public final class KeyDigest {
                             write.isDeletion() ? 0 : write.createdAt(),
                             write.number(),
                             hashed.value()));
-            if (keys.size() > 2 * distinctKeys) {
+            if (keys.size() > Math.min(2L * distinctKeys, mostKeys + mostKeys / 4)) {
                 dropSuperseded();
             }
         }
@@ -126,6 +130,10 @@ public final class KeyDigest {
             }
             keys = newest;
             distinctKeys = newest.size();
+            if (distinctKeys > mostKeys) {
+                // Java would collect garbage for minutes before it came to the same end.
+                throw new OutOfMemoryError("more than " + mostKeys + " keys to compare");
+            }
         }
 
         public KeyDigest endingAt(long revision) {

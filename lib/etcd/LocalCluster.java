@@ -84,6 +84,8 @@ public final class LocalCluster implements AutoCloseable {
             ports.put(member.url().getAuthority(), freePort());
             hosts.add(member.url().getHost());
         }
+        // etcd shares the memory. The scripts set MaxHeapFreeRatio, so that the heap shrinks.
+        System.gc();
         certificate = RunCertificate.make(folder, hosts);
         names = new PeerNames(certificate.context(), ports);
     }
@@ -132,8 +134,10 @@ public final class LocalCluster implements AutoCloseable {
                                 "--quota-backend-bytes=" + RunningEtcd.QUOTA));
         options.addAll(certificate.options());
         Path log = folder.resolve("log-" + started.size());
-        RunningEtcd etcd =
-                RunningEtcd.start(member.program(), folder, log, options, names.environment());
+        Map<String, String> environment = new TreeMap<>(names.environment());
+        // etcd holds its WAL in memory, and by default lets as much garbage build up.
+        environment.put("GOGC", "20");
+        RunningEtcd etcd = RunningEtcd.start(member.program(), folder, log, options, environment);
         started.put(
                 member, new Started(etcd, new MemberClient(certificate.context(), port, peerPort)));
     }
@@ -194,6 +198,11 @@ public final class LocalCluster implements AutoCloseable {
                     "the local etcd did not respond within " + timeout().toSeconds() + " s");
         }
         return started.get(member).etcd.why();
+    }
+
+    /** Frees its memory. It cannot be asked any more. */
+    public void kill(Member member) {
+        started.get(member).etcd.close();
     }
 
     /** Afterwards its database has everything that it has applied. */

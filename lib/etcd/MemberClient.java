@@ -83,9 +83,23 @@ public final class MemberClient {
 
     /**
      * Reads all keys that this member has, a page at a time, also where no leader is for a moment.
+     *
+     * @param starts the keys at which a new range begins, with one character for each byte
      */
-    public void keys(long revision, KeyListener listener) throws IOException {
+    public void keys(long revision, SortedSet<String> starts, KeyListener listener)
+            throws IOException {
         byte[] from = new byte[1];
+        for (String start : starts.tailSet("\0\0")) {
+            byte[] end = start.getBytes(StandardCharsets.ISO_8859_1);
+            keys(revision, from, end, listener);
+            from = end;
+        }
+        keys(revision, from, new byte[1], listener); // to the last
+    }
+
+    private void keys(long revision, byte[] first, byte[] end, KeyListener listener)
+            throws IOException {
+        byte[] from = first;
         boolean isMore = true;
         while (isMore) {
             Map<String, Object> page =
@@ -93,7 +107,7 @@ public final class MemberClient {
                             "key",
                             encoded(from),
                             "range_end",
-                            encoded(new byte[1]), // to the last
+                            encoded(end),
                             "revision",
                             revision,
                             "limit",

@@ -61,8 +61,7 @@ public final class Revisions {
     /** Oldest first. */
     public static void read(Path file, Consumer<Revision> listener) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
-            Database.of(new Unbuffered(channel, channel.size()))
-                    .revisions(new Revisions(listener)::take);
+            Database.of(new PageReader(channel)).revisions(new Revisions(listener)::take);
         }
     }
 
@@ -76,8 +75,7 @@ public final class Revisions {
     public static List<StoredWrite> read(Path file, List<StoredWrite.Revision> bounds, int count)
             throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
-            return new StoredRecords(Database.of(new Unbuffered(channel, channel.size())))
-                    .read(bounds, count);
+            return new StoredRecords(Database.of(new PageReader(channel))).read(bounds, count);
         }
     }
 
@@ -112,13 +110,45 @@ public final class Revisions {
     /**
      * The leaves are scattered over the file, so a cache of large blocks would read it many times.
      */
-    private record Unbuffered(FileChannel file, long size) implements Content {
+    private static final class PageReader implements Content {
+        private static final int PAGE = 4096;
+
+        private final FileChannel file;
+        private final long size;
+        private long keptAt;
+        private byte[] kept = new byte[0];
+
+        PageReader(FileChannel file) throws IOException {
+            this.file = file;
+            size = file.size();
+        }
+
+        @Override
+        public long size() {
+            return size;
+        }
+
         @Override
         public byte[] read(long at, int length) {
+            if (at < 0 || at > size - length) {
+                throw Flaw.damaged("the database points past its end");
+            }
+            int from = (int) (at % PAGE);
+            if (length > PAGE - from) {
+                return fetch(at, length);
+            }
+            if (kept.length == 0 || keptAt != at - from) {
+                keptAt = at - from;
+                kept = fetch(keptAt, (int) Math.min(PAGE, size - keptAt));
+            }
+            return Arrays.copyOfRange(kept, from, from + length);
+        }
+
+        private byte[] fetch(long at, int length) {
             ByteBuffer bytes = ByteBuffer.allocate(length);
             try {
                 while (bytes.hasRemaining()) {
-                    if (at < 0 || file.read(bytes, at + bytes.position()) < 0) {
+                    if (file.read(bytes, at + bytes.position()) < 0) {
                         throw Flaw.damaged("the database points past its end");
                     }
                 }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -51,6 +52,8 @@ public final class SnapshotReader implements AutoCloseable {
     private static final int USUAL = 105;
     /** Comparisons fetch at most so many more blocks of a snapshot, and then cannot tell. */
     private static final int MOST_COMPARED = 600;
+    /** A snapshot that is being read holds up to 56 MiB of blocks. */
+    private static final Semaphore ROOM = new Semaphore((int) Math.max(1, Runtime.getRuntime().maxMemory() >> 27));
     private static final byte[] UNWRITTEN = new byte[Image.BLOCK];
 
     private final Connection connection;
@@ -107,12 +110,15 @@ public final class SnapshotReader implements AutoCloseable {
             found = unread("the snapshot is " + (snapshot.isCompleted() ? "archived" : snapshot.state())
                     + "; only completed, unarchived snapshots can be read");
         } else {
+            ROOM.acquireUninterruptibly();
             try {
                 Listed source = of(snapshot.id());
                 found = MemberReader.find(new Image(source), all);
                 fetched = source.fetched();
             } catch (Flaw tooLarge) {
                 found = unread(tooLarge.getMessage());
+            } finally {
+                ROOM.release();
             }
         }
         bar.done();

@@ -34,13 +34,15 @@
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23
 //COMPILE_OPTIONS -XDstringConcat=inline
 //RUNTIME_OPTIONS -XX:+UseSerialGC -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//RUNTIME_OPTIONS -Xms128m -XX:MetaspaceSize=64m -Xlog:disable
+//RUNTIME_OPTIONS -Xms64m -XX:NewSize=42m -XX:MetaspaceSize=64m -Xlog:disable
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=16g
 
 /**
  * What every command says: the report as JSON and as a table, the two lines of an error, and the exit code.
  * It knows nothing of AWS and decides nothing about volumes.
  *
  * <p>The other collectors are turned off, because Java does not start if JAVA_TOOL_OPTIONS selects a second one.
+ * The heap grows with the job, to half of the machine or container. The limit keeps pointers compressed.
  *
  * <p>All three parts of Jackson are named: beside the AWS SDK's modules JBang resolves older ones that do not fit together.
  * The JVM options are for short runs. JVM log lines would go to stdout, so they are off. Strings are joined as in Java 8, since

@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SortedSet;
 
 /** The restore test of an S3 backup: starts a real etcd on its database, and reads every key. */
 public final class BackupStart {
@@ -48,6 +49,7 @@ public final class BackupStart {
         writeWal(MemberFiles.database(folder), contents, id);
         LocalCluster.Member member =
                 LocalCluster.Member.alone(program, folder.resolve(MemberFiles.DATA));
+        SortedSet<String> starts = KeyRanges.startsIn(MemberFiles.database(folder));
         long bytes = Files.size(MemberFiles.database(folder));
         try (LocalCluster started =
                 new LocalCluster(folder, List.of(member), bytes, workplace.isStopped())) {
@@ -55,7 +57,8 @@ public final class BackupStart {
             if (started.revision(member).isEmpty()) {
                 throw Flaw.damaged("the restore test failed: " + started.whyUnresponsive(member));
             }
-            long served = ServedKeys.read(started.client(member), contents.revision()).count();
+            long served =
+                    ServedKeys.read(started.client(member), contents.revision(), starts).count();
             if (served != summary.keys()) {
                 throw Flaw.damaged(
                         "etcd serves " + served + " of its " + Plural.of(summary.keys(), "key"));

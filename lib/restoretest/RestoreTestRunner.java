@@ -13,6 +13,7 @@ import etcd.PeerUrls;
 import etcd.PrivateFolder;
 
 import image.Copy;
+import image.DiskSpace;
 import image.EtcdVersion;
 import image.Flaw;
 import image.Inspected;
@@ -35,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -121,11 +124,7 @@ public final class RestoreTestRunner {
         for (Inspected member : startable) {
             bytes += member.data().databaseBytes() + EXTRA_BYTES;
         }
-        long free = Files.getFileStore(workplace.folder()).getUsableSpace();
-        if (free < bytes) {
-            String sizes = (free >> 20) + " MiB free, but " + (bytes >> 20) + " MiB are needed";
-            throw new IOException(workplace.folder() + " has " + sizes);
-        }
+        DiskSpace.require(workplace.folder(), bytes);
     }
 
     private LocalMember copyData(Inspected member, Path parent) throws IOException {
@@ -164,6 +163,10 @@ public final class RestoreTestRunner {
         if (unfit.isPresent()) {
             return failed(unresponsive.get(unfit.get()));
         }
+        Copy first = quorum.get(0).inspected().activeCopy().orElseThrow();
+        Path database = quorum.get(0).process().folder().resolve("member/" + first.database());
+        SortedSet<String> starts =
+                first.hasDatabase() ? KeyRanges.startsIn(database) : new TreeSet<>();
         List<LocalMember> fit = new ArrayList<>(members);
         fit.removeIf(unresponsive::containsKey);
         List<LocalCluster.Member> processes = fit.stream().map(LocalMember::process).toList();
@@ -186,25 +189,49 @@ public final class RestoreTestRunner {
                                     + etcd.etcd()
                                     + " is up at revision "
                                     + revision.get());
-            for (LocalMember member : fit.subList(quorum.size(), fit.size())) {
-                started.start(member.process());
-            }
-            Set<Long> hashes = hashes(started, fit, revision.get());
-            if (hashes.size() > 1) {
-                return failed("the members have different data at revision " + revision.get());
-            }
+            Set<Long> hashes = hashes(started, quorum, revision.get());
             for (LocalMember member : quorum) {
                 if (unresponsive.containsKey(member)) {
                     return failed(unresponsive.get(member));
                 }
             }
             ServedKeys keys =
-                    ServedKeys.read(started.client(quorum.get(0).process()), revision.get());
+                    ServedKeys.read(
+                            started.client(quorum.get(0).process()), revision.get(), starts);
+            hashes.addAll(hashesOfRest(started, fit, revision.get()));
+            if (hashes.size() > 1) {
+                return failed("the members have different data at revision " + revision.get());
+            }
             workplace
                     .say()
                     .accept("Read " + Plural.of(keys.count(), "key") + " from " + etcd.etcd());
             return passed(new Served(revision.get(), hashes.iterator().next(), keys, after));
         }
+    }
+
+    /**
+     * The other members take turns, to save memory. A voter replaces the quorum's last member, so
+     * learners go first.
+     */
+    private Set<Long> hashesOfRest(LocalCluster started, List<LocalMember> fit, long revision)
+            throws IOException {
+        int quorum = etcd.order().quorum();
+        List<LocalMember> rest = new ArrayList<>(fit.subList(quorum, fit.size()));
+        rest.sort(Comparator.comparing(this::isVoter));
+        Set<Long> hashes = new HashSet<>();
+        for (LocalMember member : rest) {
+            if (isVoter(member)) {
+                started.kill(fit.get(quorum - 1).process());
+            }
+            started.start(member.process());
+            hashes.addAll(hashes(started, List.of(member), revision));
+            started.kill(member.process());
+        }
+        return hashes;
+    }
+
+    private boolean isVoter(LocalMember member) {
+        return !etcd.learners().contains(member.inspected());
     }
 
     private String whyNoLeader(LocalCluster started, List<LocalMember> quorum) throws IOException {

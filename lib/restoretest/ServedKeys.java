@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,12 +28,14 @@ import java.util.concurrent.atomic.AtomicLong;
 public record ServedKeys(
         long count, Map<String, Long> objects, Optional<Instant> renewedAt, List<String> alarms) {
     /** Reads every key at this revision. */
-    static ServedKeys read(MemberClient client, long revision) throws IOException {
+    static ServedKeys read(MemberClient client, long revision, SortedSet<String> starts)
+            throws IOException {
         AtomicLong count = new AtomicLong();
         Map<String, Long> objects = new TreeMap<>();
         NavigableMap<Long, String> leases = new TreeMap<>();
         client.keys(
                 revision,
+                starts,
                 (key, written) -> {
                     count.incrementAndGet();
                     KubernetesObject.of(key)

@@ -1,4 +1,5 @@
 //SOURCES BackupStart.java
+//SOURCES KeyRanges.java
 //SOURCES Proof.java
 //SOURCES RestoreTestRunner.java
 //SOURCES ServedKeys.java
