@@ -24,7 +24,7 @@ final class Operations {
             "x-amz-checksum-mode", "x-amz-server-side-encryption", "x-amz-copy-source", "x-amz-checksum-crc32",
             "x-amz-checksum-crc32c", "x-amz-checksum-sha1", "x-amz-checksum-sha256", "x-amz-checksum-algorithm",
             "x-amz-copy-source-range", "x-amz-copy-source-if-match", "x-amz-checksum-crc64nvme",
-            "x-amz-object-annotation-directive", "x-amz-optional-object-attributes", Version.STORAGE_CLASS);
+            "x-amz-object-annotation-directive", "x-amz-optional-object-attributes", Version.STORAGE_CLASS, "x-amz-acl");
     private static final List<String> LIST = List.of("prefix", "delimiter", "max-keys", "encoding-type");
 
     /**
