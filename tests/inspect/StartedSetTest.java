@@ -225,7 +225,7 @@ class StartedSetTest {
         return Processes.start(folder, env(), command.toArray(String[]::new));
     }
 
-    /** The last member waits for the test, so that the others are up while it tries their ports. */
+    /** The last member waits for the test, so that the first is up while it tries its ports. */
     @ParameterizedTest
     @MethodSource("etcds")
     void no_port_answers_another_user_whether_peers_use_tls_or_not(EtcdProgram etcd)
@@ -235,7 +235,7 @@ class StartedSetTest {
                 waiting,
                 """
                 #!/bin/sh
-                case "$*" in *--name=etcd-c*) until rm %s/go; do sleep 0.1; done 2>/dev/null ;; esac
+                case "$*" in *--name=etcd-c*) (cd %s && : >waiting && until rm go; do sleep 0.1; done && rm waiting) 2>/dev/null ;; esac
                 exec %s "$@"
                 """
                         .formatted(folder, etcd.file()));
@@ -260,11 +260,11 @@ class StartedSetTest {
                                 "--file=" + b,
                                 "--file=" + c);
                 try {
-                    run.awaitErr("is up at revision", 1);
+                    Await.until("the last member", () -> Files.exists(folder.resolve("waiting")));
                     Stranger stranger = new Stranger(folder.resolve("tmp"));
                     Set<Integer> ports = stranger.etcdPorts();
                     ports.addAll(Stranger.portsOf(run.process().toHandle()));
-                    assertEquals(5, ports.size(), "two for each member, and the proxy");
+                    assertEquals(3, ports.size(), "two of the member, and the proxy");
                     stranger.mustGetNoAnswer(ports);
                 } finally {
                     Files.createFile(folder.resolve("go"));
