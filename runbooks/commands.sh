@@ -462,7 +462,9 @@ save_members() ( # node...
 
 # An earlier copy is never replaced: it may hold writes that the member has lost since.
 save_copy() ( # node, command, extension
-    part=$(mktemp "$EVIDENCE/incomplete-copy.XXXXXX") || exit
+    unfinished=incomplete-copy.$1-${ETCD:-main}
+    find "$EVIDENCE/" -maxdepth 1 -name "$unfinished.??????" -delete # left by a kill
+    part=$(mktemp "$EVIDENCE/$unfinished.XXXXXX") || exit
     trap 'rm -f "$part"' EXIT
     trap 'rm -f "$part"; exit 130' INT TERM HUP
     call_node "$1" "$2" >"$part" && [ -s "$part" ] || exit 1
