@@ -135,8 +135,9 @@ public final class LocalCluster implements AutoCloseable {
         options.addAll(certificate.options());
         Path log = folder.resolve("log-" + started.size());
         Map<String, String> environment = new TreeMap<>(names.environment());
-        // etcd holds its WAL in memory, and by default lets as much garbage build up.
-        environment.put("GOGC", "20");
+        // Go lets as much garbage build up as etcd has data. This soft limit is a quarter of the
+        // machine or container, because the heap's is half.
+        environment.put("GOMEMLIMIT", Long.toString(Runtime.getRuntime().maxMemory() / 2));
         RunningEtcd etcd = RunningEtcd.start(member.program(), folder, log, options, environment);
         started.put(
                 member, new Started(etcd, new MemberClient(certificate.context(), port, peerPort)));
