@@ -929,7 +929,7 @@ check_backup_store() ( # node...
     fi
     printf '%s\n' "$listing" | grep -q '/control/etcd-cluster-created$' ||
         refuse "${ETCD:-main} was NOT started: etcd-cluster-created is missing, so etcd-manager would move its data to data-trashcan." \
-            "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker")"
+            "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker" ${KOPS_STATE_S3_ACL:+"--acl=$KOPS_STATE_S3_ACL"})"
 )
 
 # `recover` sets HOLD_API_SERVERS if it has other steps to take first.
