@@ -1,10 +1,11 @@
 package aws;
 
 import java.io.ByteArrayInputStream;
+import java.io.CharArrayReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -66,8 +67,8 @@ final class ReplyCheck implements ExecutionInterceptor {
      * on stderr about bytes that are none.
      */
     private static void check(String action, byte[] body, Optional<FlatReply> flat) throws XMLStreamException, CharacterCodingException {
-        XMLStreamReader reply = XML.createXMLStreamReader(new StringReader(
-                StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString()));
+        CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body));
+        XMLStreamReader reply = XML.createXMLStreamReader(new CharArrayReader(text.array(), 0, text.limit()));
         int depth = 0;
         boolean hasRequestId = false;
         while (reply.hasNext()) {

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -29,8 +30,11 @@ public final class ValueForms {
 
     private ValueForms() {}
 
+    /** Remembers its answers, because thousands of snapshots repeat a few values. */
     private static Predicate<String> form(String pattern) {
-        return Pattern.compile(pattern).asMatchPredicate();
+        Predicate<String> form = Pattern.compile(pattern).asMatchPredicate();
+        Map<String, Boolean> answers = new ConcurrentHashMap<>();
+        return value -> answers.computeIfAbsent(value, form::test);
     }
 
     public static boolean isEtcdName(String name) {

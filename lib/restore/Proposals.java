@@ -76,10 +76,10 @@ public final class Proposals {
                 options);
     }
 
-    /** Reuses the results of an existing check. */
+    /** Reuses the results of an existing check, whose facts have the snapshots of these sets. */
     public Proposals(QuorumJudgement judgement, List<SnapshotSet> sets, Options options) {
-        this.facts = withSnapshots(judgement.clusters().facts(), sets);
-        this.judgement = judgement.at(facts);
+        this.facts = judgement.clusters().facts();
+        this.judgement = judgement;
         this.cluster = judgement.ledger().cluster();
         this.sets = sets;
         this.options = options;
@@ -125,7 +125,7 @@ public final class Proposals {
 
     /** The set that one of these lost etcd clusters would be restored from, were it completed. */
     public Optional<PendingSet> pendingSet(Collection<String> etcds) {
-        if (sets.stream().flatMap(set -> set.snapshots().stream()).noneMatch(Snapshot::isPending)) {
+        if (facts.snapshots().values().stream().noneMatch(Snapshot::isPending)) {
             return Optional.empty();
         }
         // A pending snapshot cannot be read, so both choices go by tags and times.

@@ -16,7 +16,6 @@ import sets.SnapshotSet.Part;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Data Lifecycle Manager, AWS Backup and other tools snapshot the same volumes, each by itself, and
@@ -42,8 +42,7 @@ public final class OtherTools {
 
     private final String cluster;
     private final Facts facts;
-    private final List<Snapshot> snapshots = new ArrayList<>();
-    private final Map<String, List<Snapshot>> bySource = new HashMap<>();
+    private final SavedData saved;
 
     /** By etcd cluster and volume. */
     private final Map<String, Map<String, Source>> sources = new TreeMap<>();
@@ -52,33 +51,20 @@ public final class OtherTools {
 
     /**
      * @param sets those of this collection
-     * @param snapshots of the cluster's volumes, whoever took them, newest first
+     * @param saved the snapshots of the cluster's volumes, whoever took them
      * @param facts with the volumes of the region, which show where a restore went back behind a
      *     snapshot
      */
-    OtherTools(String cluster, List<SnapshotSet> sets, List<Snapshot> snapshots, Facts facts) {
+    OtherTools(String cluster, List<SnapshotSet> sets, SavedData saved, Facts facts) {
         this.cluster = cluster;
         this.facts = facts;
-        for (Snapshot snapshot : snapshots) {
-            boolean isBlank = facts.isBlank(snapshot.volume());
-            boolean hasData = !isBlank && !SnapshotRecord.isMaybeEmpty(snapshot);
-            if (snapshot.isCompleted() && hasData) {
-                this.snapshots.add(snapshot);
-                bySource.computeIfAbsent(snapshot.source(), any -> new ArrayList<>()).add(snapshot);
-            }
-        }
+        this.saved = saved;
         for (SnapshotSet set : SnapshotSets.newest(sets)) {
             set.parts().forEach(part -> add(set.etcd(), part, part.snapshot().startAt()));
             members.put(set.etcd(), set.membersExpected());
         }
         recordedByOthers(Set.copyOf(sources.keySet()));
         ofCurrentVolumes();
-    }
-
-    static List<Snapshot> newestFirst(Collection<Snapshot> snapshots) {
-        return snapshots.stream()
-                .sorted(Comparator.comparing(Snapshot::startAt).reversed())
-                .toList();
     }
 
     /** The only way to use one snapshot of several members, or one that nothing identifies. */
@@ -142,10 +128,10 @@ public final class OtherTools {
      */
     private void recordedByOthers(Set<String> known) {
         Map<Membership, Set<String>> volumes = new HashMap<>();
-        for (Snapshot snapshot : snapshots) {
+        for (Snapshot snapshot : saved.outsideSets()) {
             SnapshotRecord record = SnapshotRecord.of(snapshot);
             boolean isOurs = record.cluster().equals(Optional.of(cluster));
-            if (record.set().isPresent() || !isOurs || record.membership().isEmpty()) {
+            if (!isOurs || record.membership().isEmpty()) {
                 continue;
             }
             Membership member = record.membership().get();
@@ -186,9 +172,16 @@ public final class OtherTools {
                 left.put(volume.id(), volume);
             }
         }
-        List<Snapshot> restored =
-                snapshots.stream().filter(each -> !facts.createdFrom(each.id()).isEmpty()).toList();
-        for (Snapshot snapshot : snapshots) {
+        Instant since =
+                sources.values().stream()
+                        .flatMap(ofEtcd -> ofEtcd.values().stream())
+                        .map(Source::since)
+                        .min(Comparator.naturalOrder())
+                        .orElse(Instant.MAX);
+        List<Snapshot> later =
+                saved.all().stream().takeWhile(each -> each.startAt().isAfter(since)).toList();
+        List<Snapshot> restored = later.isEmpty() ? List.of() : restored();
+        for (Snapshot snapshot : later) {
             for (String etcd : sources.keySet()) {
                 Map<String, Source> ofEtcd = sources.get(etcd);
                 Source source = ofEtcd.get(snapshot.volume());
@@ -202,6 +195,12 @@ public final class OtherTools {
             }
         }
         return Optional.empty();
+    }
+
+    private List<Snapshot> restored() {
+        Set<String> origins =
+                facts.volumes().stream().map(Volume::snapshot).collect(Collectors.toSet());
+        return saved.all().stream().filter(each -> origins.contains(each.id())).toList();
     }
 
     /**
@@ -285,7 +284,7 @@ public final class OtherTools {
     }
 
     private Optional<Snapshot> newestOf(String volume, Instant until) {
-        return bySource.getOrDefault(volume, List.of()).stream()
+        return saved.bySource().getOrDefault(volume, List.of()).stream()
                 .filter(snapshot -> !snapshot.startAt().isAfter(until))
                 .findFirst();
     }

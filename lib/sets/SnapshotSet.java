@@ -168,6 +168,6 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
     }
 
     public Optional<Instant> newestStartAt() {
-        return Times.latest(snapshots(), Snapshot::startAt);
+        return Times.latest(parts, part -> part.snapshot.startAt());
     }
 }

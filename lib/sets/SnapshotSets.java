@@ -83,13 +83,12 @@ public final class SnapshotSets {
         Facts used = ignored.isEmpty() ? facts : facts.withoutSnapshots(ignored);
         Collection<Snapshot> snapshots = used.snapshots().values();
         List<SnapshotSet> sets = new ArrayList<>(used.ofSnapshots(List.of("sets", cluster), () -> of(cluster, List.copyOf(snapshots))));
-        List<Snapshot> byTime = used.ofSnapshots(List.of("newest first"), () -> OtherTools.newestFirst(snapshots));
         List<SnapshotSet> all = new ArrayList<>();
-        new OtherTools(cluster, sets, byTime, facts).newest()
+        new OtherTools(cluster, sets, SavedData.of(used), facts).newest()
                 .ifPresent(newest -> all.addAll(upTo(newest, cluster, used)));
-        for (Snapshot snapshot : snapshots) {
-            if (begun.contains(snapshot.id()) && all.stream().noneMatch(set -> set.set().equals(snapshot.id()))) {
-                all.addAll(upTo(snapshot, cluster, used));
+        for (String name : begun) {
+            if (used.snapshots().containsKey(name) && all.stream().noneMatch(set -> set.set().equals(name))) {
+                all.addAll(upTo(used.snapshots().get(name), cluster, used));
             }
         }
         if (all.isEmpty()) {
@@ -105,13 +104,13 @@ public final class SnapshotSets {
         List<Snapshot> until = facts.ofSnapshots(List.of("until", last.id()),
                 () -> facts.snapshots().values().stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList());
         List<SnapshotSet> sets = facts.ofSnapshots(List.of("sets until", last.id(), cluster), () -> of(cluster, until));
-        return new OtherTools(cluster, sets, OtherTools.newestFirst(until), facts).upTo(last);
+        return new OtherTools(cluster, sets, SavedData.among(until, facts), facts).upTo(last);
     }
 
     /** The same among these snapshots. */
     public static List<SnapshotSet> upTo(Snapshot last, String cluster, Collection<Snapshot> snapshots, Facts facts) {
         List<Snapshot> until = snapshots.stream().filter(s -> !s.startAt().isAfter(last.startAt())).toList();
-        return new OtherTools(cluster, of(cluster, until), OtherTools.newestFirst(until), facts).upTo(last);
+        return new OtherTools(cluster, of(cluster, until), SavedData.among(until, facts), facts).upTo(last);
     }
 
     private static Instant later(Instant one, Instant other) {

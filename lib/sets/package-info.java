@@ -4,6 +4,7 @@
 //SOURCES Labels.java
 //SOURCES OtherTools.java
 //SOURCES RecoveryPoint.java
+//SOURCES SavedData.java
 //SOURCES SetFindings.java
 //SOURCES SetProof.java
 //SOURCES SnapshotPlan.java
