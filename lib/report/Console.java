@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -35,6 +36,8 @@ public record Console(
     /** A terminal that nobody sees may say that it has no columns. */
     private static final int LEAST_WIDTH = 40;
     private static final int HANGING = 4;
+    /** A plan that waits for its answer holds copies of every Secret. */
+    private static final Duration LONGEST_QUESTION = Duration.ofMinutes(30);
     private static final Pattern COMMAND = Pattern.compile("\\b(jbang|aws|kubectl|commands\\.sh|on_node) | --\\S+ .*--");
 
     public Console {
@@ -149,17 +152,18 @@ public record Console(
         return outIsTerminal && errIsTerminal && isTerminal(0);
     }
 
-    /** The answer that is typed on the terminal. Empty after Ctrl-C or Ctrl-D. */
-    public String ask(String question, Stop stop) {
+    /** The answer that is typed on the terminal. Empty after Ctrl-C or Ctrl-D, or if nobody answers. */
+    public String ask(String question, InputStream keyboard, Stop stop) {
         CompletableFuture<String> answer = new CompletableFuture<>();
         err.println();
         err.print(question);
         Daemon.of("question", () -> {
-            Scanner typed = new Scanner(System.in, StandardCharsets.UTF_8);
+            Scanner typed = new Scanner(keyboard, StandardCharsets.UTF_8);
             answer.complete(typed.hasNextLine() ? typed.nextLine().strip() : "");
         }).start();
-        while (!answer.isDone() && !stop.isAsked()) {
-            stop.pause(Duration.ofMillis(100));
+        if (!stop.poll(LONGEST_QUESTION, List.of(Duration.ofMillis(100)), answer::isDone) && !stop.isAsked()) {
+            err.println();
+            err.println("No answer within " + LONGEST_QUESTION.toMinutes() + " minutes. Run the command again.");
         }
         return answer.getNow("");
     }

@@ -120,7 +120,7 @@ public final class Dialogue {
         ops.console().err().flush();
         String verb = recovery.plan().isAbort() ? "abort the recovery of " : "recover ";
         return ops.console()
-                .ask("Type yes to " + verb + ops.report().cluster() + ": ", ops.stop())
+                .ask("Type yes to " + verb + ops.report().cluster() + ": ", System.in, ops.stop())
                 .equals("yes");
     }
 
