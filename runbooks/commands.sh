@@ -1221,13 +1221,13 @@ start_nodes() { # zone...
 
 # A node starts every etcd cluster as it boots. Only a running node can name their stores.
 check_all_backup_stores() (
-    [ -z "${ETCD_OPS_RUN:-}" ] && running=$(runs_node '*') || exit 0
-    for node in $running; do
+    [ -z "${ETCD_OPS_RUN:-}" ] || exit 0
+    for node in $(runs_node '*'); do
         connect "$node" || continue
         ETCD='main events cilium leases' && for_each_etcd check_backup_store "$node"
         exit
     done
-    echo 'WARNING: the backup stores were not checked, because no node answered' >&2
+    echo 'WARNING: the backup stores were not checked, because no node answered. See runbooks/restore-troubleshooting.md, State store problems' >&2
 )
 
 has_launched() { # zone

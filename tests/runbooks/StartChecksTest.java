@@ -34,6 +34,7 @@ class StartChecksTest {
                     's3 ls --recursive s3://elsewhere/c/main/control/') eval "$LISTING" ;;
                     *--instance-ids*) for word; do case $word in i-*) echo $word ;; esac; done ;;
                     *Values=stopped*) echo started >>"$CALLS" ;;
+                    *Values=running) echo "${RUNNING-i-1}" ;;
                     *describe-instances*) echo i-1 ;;
                 esac
                 """);
@@ -85,6 +86,14 @@ class StartChecksTest {
         assertEquals("started\n", shell.calls());
         assertEquals(warning.isEmpty(), ended.err().isEmpty(), ended.err());
         assertTrue(ended.err().contains(warning), ended.err());
+    }
+
+    @Test
+    void without_a_running_node_the_stores_are_said_to_be_unchecked() throws Exception {
+        Processes.Ended ended = run("RUNNING", "", "check_all_backup_stores");
+
+        assertEquals(0, ended.code());
+        assertTrue(ended.err().contains("were not checked"), ended.err());
     }
 
     @ParameterizedTest
