@@ -246,15 +246,23 @@ public abstract class ReportingCommand {
         } catch (ParameterException usage) {
             throw usage; // Some usage errors only show once AWS has answered.
         } catch (OutOfMemoryError tooLarge) {
-            outcome = fail(new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_MEMORY, "Java's heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                    + " MiB is too small (" + tooLarge.getMessage() + "). Use a machine or container with 1 GiB of memory per million keys",
-                    "free -m"));
+            outcome = noMemory(tooLarge);
         } catch (RuntimeException bug) {
-            report.add(Problem.error(ProblemCode.BUG, "", bug.toString()));
-            bug.printStackTrace(console.err());
-            outcome = Outcome.CRASHED;
+            outcome = bug.getCause() instanceof OutOfMemoryError ofOtherThread ? noMemory(ofOtherThread) : crash(bug);
         }
         return print(stop.isAsked() ? Outcome.INTERRUPTED : outcome).exitCode();
+    }
+
+    private Outcome noMemory(OutOfMemoryError tooLarge) {
+        return fail(new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_MEMORY, "Java's heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                + " MiB is too small (" + tooLarge.getMessage() + "). Use a machine or container with 1 GiB of memory per million keys",
+                "free -m"));
+    }
+
+    private Outcome crash(RuntimeException bug) {
+        report.add(Problem.error(ProblemCode.BUG, "", bug.toString()));
+        bug.printStackTrace(console.err());
+        return Outcome.CRASHED;
     }
 
     private Outcome fail(Foreseen foreseen) {
