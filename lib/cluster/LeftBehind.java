@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Finds the copies of a cluster that was left behind in a failover: their originals were taken
@@ -61,6 +62,13 @@ public final class LeftBehind {
             return List.of();
         }
         return copies.stream().filter(new LeftBehind(facts)::includes).toList();
+    }
+
+    /** The names of their snapshot sets. */
+    public static Set<String> sets(Facts facts) {
+        return in(facts).stream()
+                .flatMap(copy -> copy.record().set().stream())
+                .collect(Collectors.toSet());
     }
 
     /** The facts without these copies. */

@@ -2,6 +2,7 @@ package scripts.copies;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.LeftBehind;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
@@ -52,7 +53,12 @@ public record Source(
                         .filter(etcd -> !etcd.volumes().isEmpty())
                         .map(EtcdCluster::etcd)
                         .toList();
-        Optional<SetToCopy> found = SetToCopy.latest(sets(), current);
+        Facts all = facts.withSnapshots(snapshots);
+        LeftBehind.warnings(all, List.of(cluster)).forEach(ops.report()::add);
+        Set<String> ignored = LeftBehind.sets(all);
+        List<SnapshotSet> sets =
+                sets().stream().filter(set -> !ignored.contains(set.set())).toList();
+        Optional<SetToCopy> found = SetToCopy.latest(sets, current);
         if (found.isEmpty()) {
             String why =
                     "no snapshot set of %s in %s is restorable for main and all its other etcd clusters"

@@ -224,6 +224,19 @@ class OtherCopiesTest {
     }
 
     @Test
+    void they_are_not_copied_on_as_the_latest_set() {
+        try (Cloud cloud = SetHistory.start(afterFailover(3, 1))) {
+            SetHistory.run(cloud, "copy-snapshots --to-region eu-west-1 --yes").mustEnd("done", 0);
+            assertEquals(
+                    List.of(name(3)),
+                    cloud.snapshots("eu-west-1").stream()
+                            .map(s -> s.tags().get("etcd-ops/set"))
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    @Test
     void an_earlier_drill_does_not_outrank_later_copies() {
         World world = withoutVolumes(afterFailover(100, 2));
         world =
