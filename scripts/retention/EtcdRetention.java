@@ -36,6 +36,7 @@ final class EtcdRetention {
     private final String etcd;
     private final List<SnapshotSet> all;
     private final Set<String> unusableKeys;
+    private final Predicate<SnapshotSet> isOfThisCluster;
     private final List<SnapshotSet> restorable;
     private final List<SnapshotSet> withQuorum;
     private final Map<String, List<SetReason>> reasons = new LinkedHashMap<>();
@@ -43,8 +44,11 @@ final class EtcdRetention {
 
     /**
      * @param sets of all etcd clusters
+     * @param leftBehind the sets of the cluster that a failover has left behind
      */
-    EtcdRetention(String etcd, List<SnapshotSet> sets, Set<String> unusableKeys) {
+    EtcdRetention(
+            String etcd, List<SnapshotSet> sets, Set<String> unusableKeys, Set<String> leftBehind) {
+        isOfThisCluster = set -> !leftBehind.contains(set.set());
         this.etcd = etcd;
         this.unusableKeys = unusableKeys;
         all =
@@ -79,7 +83,14 @@ final class EtcdRetention {
 
     Freshness freshness(String cluster, List<String> members, Duration maxAge, Instant now) {
         return Freshness.of(
-                cluster, etcd, members, all, unusableKeys, set -> SetProof.UNREAD, maxAge, now);
+                cluster,
+                etcd,
+                members,
+                only(all, isOfThisCluster),
+                unusableKeys,
+                set -> SetProof.UNREAD,
+                maxAge,
+                now);
     }
 
     /**
@@ -113,7 +124,7 @@ final class EtcdRetention {
 
     /** What stays whatever the policy says. */
     void keepLatest(Freshness freshness) {
-        for (SnapshotSet set : restorable.stream().limit(ALWAYS).toList()) {
+        for (SnapshotSet set : restorable.stream().filter(isOfThisCluster).limit(ALWAYS).toList()) {
             String detail = "one of the " + ALWAYS + " latest restorable snapshot sets";
             keep(set.set(), new SetReason("latest " + ALWAYS, detail));
             needed.add(set.set());

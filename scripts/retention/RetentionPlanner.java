@@ -3,6 +3,7 @@ package scripts.retention;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.LeftBehind;
 import cluster.OwnTags;
 import cluster.Problem;
 import cluster.ProblemCode;
@@ -93,10 +94,11 @@ public final class RetentionPlanner {
         if (!onlyCopies) {
             seen.judged.forEach(etcd -> names.add(etcd.etcd()));
         }
+        Set<String> leftBehind = onlyCopies ? Set.of() : LeftBehind.sets(index.facts());
         etcds =
                 names.stream()
                         .sorted(QuorumJudgement.byEtcd(name -> name))
-                        .map(name -> new EtcdRetention(name, parts, seen.unusable))
+                        .map(name -> new EtcdRetention(name, parts, seen.unusable, leftBehind))
                         .toList();
     }
 

@@ -236,6 +236,23 @@ class OtherCopiesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, done, 0", "100, refused, 20"})
+    void they_neither_displace_the_two_latest_sets_nor_make_them_fresh(
+            int hours, String outcome, int code) {
+        World old = THREE.withVolumes(v -> v.id(Worlds.id("vol", v.id())));
+        World world = THREE;
+        for (int i = 0; i < 3; i++) {
+            world = world.plus(set(THREE, hours + i)).plus(SetHistory.copies(set(old, i + 1)));
+        }
+        try (Cloud cloud = SetHistory.start(world)) {
+            SetHistory.run(cloud, "prune-snapshots --keep-last 1 --yes").mustEnd(outcome, code);
+            assertTrue(
+                    cloud.snapshots().stream()
+                            .anyMatch(s -> s.tags().containsValue(name(hours + 1))));
+        }
+    }
+
     @Test
     void an_earlier_drill_does_not_outrank_later_copies() {
         World world = withoutVolumes(afterFailover(100, 2));
