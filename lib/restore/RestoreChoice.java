@@ -107,13 +107,22 @@ final class RestoreChoice {
 
     /**
      * Newest first. A set that would only undo a rollback of one of these etcd clusters follows the
-     * set whose data it has.
+     * set whose data it has. Copies of our sets come last if their age is unknown.
      */
     List<SnapshotSet> byPreference(Set<String> etcds) {
         Map<String, Instant> times = new HashMap<>();
         BinaryOperator<Instant> later = BinaryOperator.maxBy(Comparator.naturalOrder());
         for (SnapshotSet set : sets) {
-            times.merge(set.set(), set.newestStartAt().orElse(Instant.MIN), later);
+            boolean isUndated =
+                    set.snapshots().stream()
+                            .anyMatch(
+                                    s ->
+                                            s.record().set().isPresent()
+                                                    && SnapshotRecord.hidesItsAge(s));
+            times.merge(
+                    set.set(),
+                    set.newestStartAt().filter(at -> !isUndated).orElse(Instant.MIN),
+                    later);
         }
         for (SnapshotSet set : sets) {
             if (etcds.contains(set.etcd()) && undoesRollback(set)) {

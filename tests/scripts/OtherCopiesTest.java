@@ -97,6 +97,19 @@ class OtherCopiesTest {
     }
 
     @Test
+    void a_set_whose_name_has_no_time_is_not_dated_by_its_copy() {
+        World world =
+                withoutVolumes(THREE)
+                        .plus(copied(set(THERE, 9), 8))
+                        .plus(copied(SetHistory.sets(THERE, 168), 1));
+        try (Cloud cloud = SetHistory.start(world)) {
+            Harness.Ran plan = SetHistory.run(cloud, "restore-volume");
+            assertEquals(name(9), plan.json().at("/recovery/source").asText(), plan.shown());
+            SetHistory.run(cloud, "restore-volume --set h168").mustEnd("planned", 0);
+        }
+    }
+
+    @Test
     void waiting_nodes_confirm_the_region_of_a_failover() {
         try (Cloud cloud = SetHistory.start(withoutVolumes(THREE).plus(copied(set(THERE, 9), 8)))) {
             SetHistory.run(cloud, "restore-volume --yes --set " + name(9)).mustEnd("done", 0);
