@@ -95,7 +95,7 @@ public final class SnapshotPruner implements ChangeMaker {
 
     private void delete(String id) {
         if (!seen.containsKey(id)) { // an earlier run marked the set
-            look(sets.get(id));
+            look(sets.getOrDefault(id, List.of(id)));
         }
         Snapshot snapshot = seen.get(id);
         if (snapshot == null) {
