@@ -43,9 +43,13 @@ run_aws() ( # service, argument...
     aws "$@" ${url:+"--endpoint-url=$url"}
 )
 
-# Writes to the state store with the ACL that kops would use (268927e, util/pkg/vfs/s3fs.go, getRequestACL).
+# Prints the ACL that kops would use (v1.36.2, util/pkg/vfs/s3fs.go, getRequestACL).
+store_acl() {
+    printf %s "${KOPS_STATE_S3_ACL:-}" | tr -d '[:space:]'
+}
+
 copy_to_store() ( # source, destination
-    acl=${KOPS_STATE_S3_ACL:+$(printf %s "$KOPS_STATE_S3_ACL" | tr -d '[:space:]')}
+    acl=$(store_acl)
     said=$(run_aws s3 cp --only-show-errors "$1" "$2" ${acl:+"--acl=$acl"} 2>&1) && exit
     printf '%s\n' "$said" >&2
     case $acl:$said in
@@ -920,16 +924,16 @@ check_backup_store() ( # node...
     done
     [ -n "$answered" ] || unchecked 'no node answered'
     case $store in '') exit 0 ;; s3://*) ;; *) unchecked 'it is not in S3' ;; esac
-    marker=${store%/}/control/etcd-cluster-created
+    marker=${store%/}/control/etcd-cluster-created acl=$(store_acl)
     # For an empty folder, the AWS CLI fails without a message.
     listing=$(run_aws s3 ls --recursive "${marker%/*}/" 2>&1) || [ -z "$listing" ] || unchecked "$(one_line "$listing")"
     if printf '%s\n' "$listing" | grep -q '/_command\.json$'; then
         refuse "${ETCD:-main} was NOT started: a restore command is pending, and would overwrite its data." \
-            'See runbooks/pending-restore-command.md, Procedure'
+            'See runbooks/pending-restore-command.md, Procedure. Then repeat this step'
     fi
     printf '%s\n' "$listing" | grep -q '/control/etcd-cluster-created$' ||
         refuse "${ETCD:-main} was NOT started: etcd-cluster-created is missing, so etcd-manager would move its data to data-trashcan." \
-            "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker" ${KOPS_STATE_S3_ACL:+"--acl=$KOPS_STATE_S3_ACL"})"
+            "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker" ${acl:+"--acl=$acl"})"
 )
 
 # `recover` sets HOLD_API_SERVERS if it has other steps to take first.

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Finds the copies of a cluster that was left behind in a failover: their originals were taken
- * elsewhere while the cluster was already running here. They are another history, however recent.
+ * Finds the copies that may be of a cluster that was left behind in a failover: the cluster had
+ * nodes here when their originals were taken, but not those volumes. They count as no backup of it.
+ * EC2 cannot tell this from a drill or a failback, so a restore without a survivor asks.
  */
 public final class LeftBehind {
     /** Nodes are replaced, so a member that was seen here this recently counts as running too. */
@@ -93,7 +94,7 @@ public final class LeftBehind {
 
     private static Problem warning(String set, String cluster) {
         String summary =
-                "copies up to snapshot set %s are ignored: they were taken elsewhere while %s was running here"
+                "copies up to snapshot set %s are ignored: they may be from another region, because %s was running here"
                         .formatted(set, cluster);
         String hint =
                 "after a failover, remove the old region's schedule. After a drill, remove the nodes here. To restore such a set, name it";

@@ -2,13 +2,16 @@ package restore;
 
 import cluster.Clusters;
 import cluster.CommandWords;
+import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Generation;
+import cluster.LeftBehind;
 import cluster.Plan;
 import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Snapshot;
+import cluster.Times;
 
 import restore.Proposal.Kind;
 import restore.RestoreRequest.GuardOverride;
@@ -18,8 +21,10 @@ import restore.TagFixes.ByHand;
 import sets.SetProof;
 import sets.SnapshotSet;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +117,10 @@ public final class Proposals {
         if (pending.isPresent()) {
             return refused(Kind.RESTORE, pending.get().refusal(), restoreCommand(etcds));
         }
+        Optional<String> rival = laterCopyThan(set, first);
+        if (rival.isPresent()) {
+            return refused(Kind.RESTORE, twoHistories(set, rival.get()), restoreCommand(etcds));
+        }
         if (first.containsAll(choice.lost())) {
             return ofSet(choice, set, etcds, stage, List.of("--set", set));
         }
@@ -121,6 +130,35 @@ public final class Proposals {
         List<String> words = new ArrayList<>(CommandWords.selecting(first));
         words.addAll(List.of("--set", set));
         return ofSet(choice(first), set, first, stage, words);
+    }
+
+    /**
+     * The latest set of {@link LeftBehind} copies, if no survivor shows which history is wanted.
+     */
+    public Optional<String> laterCopyThan(String set, Set<String> etcds) {
+        Instant taken =
+                Times.latest(facts.snapshotsOfSet(set), Snapshot::startAt).orElse(Instant.MIN);
+        List<String> withoutSurvivor =
+                judgement.judge(etcds).stream()
+                        .filter(etcd -> etcd.counted() == 0)
+                        .map(EtcdCluster::etcd)
+                        .toList();
+        return LeftBehind.in(facts).stream()
+                .filter(copy -> copy.record().cluster().equals(Optional.of(cluster)))
+                .filter(copy -> copy.record().etcd().filter(withoutSurvivor::contains).isPresent())
+                .filter(copy -> copy.startAt().isAfter(taken))
+                .max(Comparator.comparing(Snapshot::startAt))
+                .flatMap(copy -> copy.record().set());
+    }
+
+    private Problem twoHistories(String own, String copied) {
+        return Problem.error(
+                ProblemCode.SET_NOT_NAMED,
+                cluster,
+                "snapshot set %s was taken here, and the later %s is a copy that may be of another history"
+                        .formatted(own, copied),
+                "after a failover to this region, add --set %s. After a drill or for a failback, add --set %s"
+                        .formatted(CommandWords.quoted(own), CommandWords.quoted(copied)));
     }
 
     /** The set that one of these lost etcd clusters would be restored from, were it completed. */

@@ -209,6 +209,12 @@ public enum Question {
                         + ", which has the wrong member names");
     }
 
+    static QuestionStep ownSetOrCopy(String own, String copied) {
+        return WHICH_WRITES.ask(
+                "whether to restore snapshot set %s, taken here, or the later copy %s"
+                        .formatted(own, copied));
+    }
+
     /** The next step depends on the data of these volumes, and their snapshots were not read. */
     static QuestionStep unknownData(Map<String, Unread> unread) {
         return WHAT_DATA.ask(

@@ -208,6 +208,11 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
         List<String> names =
                 plan.proposals().setsByPreference(etcds).stream().limit(MAX_SETS).toList();
         for (String set : names) {
+            Optional<String> rival = plan.proposals().laterCopyThan(set, etcds);
+            if (rival.isPresent()) {
+                plan.endWith(Question.ownSetOrCopy(set, rival.get()));
+                return true;
+            }
             Proposal proposal = plan.proposals().ofSet(set, etcds, Stage.QUORUM);
             String does = describeRestore(set, etcds);
             boolean isTooSmall = isTooSmall(proposal, etcds);

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The canned ACL of writes to the state store. kops trims the variable, and sends it unchecked with
- * every PutObject (268927e, util/pkg/vfs/s3fs.go, getRequestACL).
+ * every PutObject (v1.36.2, util/pkg/vfs/s3fs.go, getRequestACL).
  */
 public record StoreAcl(Optional<String> name) {
     private static final String VARIABLE = "KOPS_STATE_S3_ACL";

@@ -20,7 +20,8 @@ final class WithoutKey {
             return Optional.empty();
         }
         String same = commands.without("--yes", "--plan", "--report", "--kms-key");
-        String repair = "Make the KMS key usable and re-run the command, or restore ";
+        String repair =
+                "If the KMS key is the cause, repair it and re-run the command, or restore ";
         return Optional.of(
                 commands.invocation().has("--kms-key") && !volume.isKeyInSpec()
                         ? new Workaround(

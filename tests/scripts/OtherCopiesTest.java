@@ -216,22 +216,33 @@ class OtherCopiesTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void they_are_restored_only_by_name(boolean hasSurvivor) {
-        World world = afterFailover(3, 1);
-        world =
-                hasSurvivor
-                        ? world.without(TruthTable.vol("main", "b"))
-                                .without(TruthTable.vol("main", "c"))
-                        : withoutVolumes(world);
+    @Test
+    void beside_a_survivor_they_are_not_proposed() {
+        World world =
+                afterFailover(3, 1)
+                        .without(TruthTable.vol("main", "b"))
+                        .without(TruthTable.vol("main", "c"));
         try (Cloud cloud = SetHistory.start(world)) {
             Harness.Ran plan = SetHistory.run(cloud, "restore-volume");
             assertFalse(plan.out().contains("NEWEST_SET"), plan.shown());
             assertEquals(Set.of(name(3)), Set.copyOf(plan.texts("sets", "set")), plan.shown());
             assertTrue(plan.warnings().contains("OTHER_SET"), plan.shown());
-            if (!hasSurvivor) {
-                SetHistory.run(cloud, "restore-volume --set " + name(1)).mustEnd("planned", 0);
+        }
+    }
+
+    /** A failback, weeks after this region's last set, looks the same as a failover. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 500})
+    void without_a_survivor_the_operator_chooses(int hours) {
+        try (Cloud cloud = SetHistory.start(withoutVolumes(afterFailover(hours, 1)))) {
+            Harness.Ran asked = SetHistory.run(cloud, "restore-volume").mustEnd("refused", 20);
+            Harness.Ran checked = SetHistory.run(cloud, "verify-quorum-volumes");
+
+            assertFalse(checked.json().get("way").toString().contains("--set"), checked.shown());
+            for (String set : List.of(name(hours), name(1))) {
+                assertTrue(asked.out().contains("--set " + set), asked.shown());
+                assertTrue(checked.json().get("way").toString().contains(set), checked.shown());
+                SetHistory.run(cloud, "restore-volume --set " + set).mustEnd("planned", 0);
             }
         }
     }
