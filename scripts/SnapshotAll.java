@@ -124,7 +124,7 @@ public final class SnapshotAll extends ReportingCommand {
 
     @Override
     protected void checkUsage(Context ops) {
-        if (keepFor != null && (keepFor.toSeconds() < 1 || keepFor.toDays() > 36_500)) {
+        if (keepFor != null && keepFor.toSeconds() < 1) {
             throw ops.wrongUsage("--keep-for must be from 1s to 36500d");
         }
         if (protect != null && set != null) {

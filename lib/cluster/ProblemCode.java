@@ -114,8 +114,8 @@ public enum ProblemCode implements ReportCode {
     LATER_RESTORE("LATER_RUN", "a later restore retired one of this restore's volumes", "roll back the later restore first"),
     BACKUP_FIRST("no intact volume survives; restore etcd-manager's S3 backup instead if it is newer than the snapshot set",
             "etcd-manager-ctl --backup-store=STORE list-backups"),
-    BACKUP_STORE("no state store is set. etcd-manager discards restored data if etcd-cluster-created is missing, or a restore"
-                    + " command is pending", "to check both, add --state-store s3://BUCKET"),
+    BACKUP_STORE("etcd-manager discards restored data if etcd-cluster-created is missing, or a restore command is pending. Add"
+                    + " --state-store to check both", "set --state-store or KOPS_STATE_STORE"),
     MARKER_MISSING("the backup store lacks control/etcd-cluster-created, so etcd-manager would discard restored data",
             "if the cluster had data, recreate the file before any node starts"),
     MARKER_EMPTY("control/etcd-cluster-created is empty; etcd keeps running, but etcd-manager cannot back up, restore or replace members",

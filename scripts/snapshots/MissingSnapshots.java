@@ -92,7 +92,9 @@ record MissingSnapshots(
         if (!failed.isEmpty()) {
             String summary = "Failed snapshots block new ones, because EC2 counts them as pending.";
             String hint = "remove the cause, then delete them with the printed command";
-            ops.report().add(Problem.error(ProblemCode.SNAPSHOT_FAILED, cluster, summary, hint));
+            for (String volume : failed.stream().map(Snapshot::volume).distinct().toList()) {
+                ops.report().add(Problem.error(ProblemCode.SNAPSHOT_FAILED, volume, summary, hint));
+            }
             ops.report().next(ops.commands().deleting(failed));
         }
     }

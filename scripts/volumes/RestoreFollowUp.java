@@ -31,7 +31,7 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
         if (hasNoUsableVolume() && done.isEmpty()) {
             remind(ProblemCode.BACKUP_FIRST);
         }
-        if (stateStore.url().isEmpty() && result.outcome() != Outcome.UNCHANGED) {
+        if (stateStore.url().isEmpty() && restoresData()) {
             remindOfBackupStores();
         }
         remind(ProblemCode.NODES, ProblemCode.TERRAFORM);
@@ -65,6 +65,12 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
         for (ProblemCode code : codes) {
             ops.report().add(Problem.note(code, code.remedy().replace("STORE", store)));
         }
+    }
+
+    private boolean restoresData() {
+        return result.outcome() != Outcome.UNCHANGED
+                && restore.newVolumes().values().stream()
+                        .anyMatch(volume -> !volume.spec().snapshot().isEmpty());
     }
 
     /** A note about a resource is shown without --verbose. */

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Whoever looks at a cluster or plans a restore reads the answer without scrolling. */
 class ScreenTest {
-    private static final int MOST_LINES = 31;
+    private static final int MOST_LINES = 34;
     private static final int ROWS = 24;
     private static final int COLUMNS = 80;
     private static final World LOST = Worlds.named("quorum-lost");

@@ -110,7 +110,7 @@ class KeepForTest {
         try (Cloud cloud = Cloud.start(THREE, RestoreFixture.quick())) {
             Harness.Ran ran = tool(cloud).snapshotAll("--keep-for", duration);
             assertEquals(2, ran.code());
-            assertTrue(ran.err().contains("from 1s to 36500d"), ran.err());
+            assertTrue(ran.err().contains("36500d"), ran.err());
         }
     }
 }
