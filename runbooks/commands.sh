@@ -45,7 +45,7 @@ run_aws() ( # service, argument...
 
 # Prints the ACL that kops would use (v1.36.2, util/pkg/vfs/s3fs.go, getRequestACL).
 store_acl() {
-    printf %s "${KOPS_STATE_S3_ACL:-}" | tr -d '[:space:]'
+    [ -z "${KOPS_STATE_S3_ACL:-}" ] || printf %s "$KOPS_STATE_S3_ACL" | tr -d '[:space:]'
 }
 
 copy_to_store() ( # source, destination

@@ -46,7 +46,8 @@ public final class PackedDatabase {
      */
     public static void pack(Path database, Path to) throws IOException {
         MessageDigest sum = sha256();
-        try (OutputStream packed = new GZIPOutputStream(ownersFile(to), 1 << 16);
+        try (OutputStream file = ownersFile(to);
+                OutputStream packed = new GZIPOutputStream(file, 1 << 16);
                 InputStream in = Files.newInputStream(database)) {
             DigestOutputStream summed = new DigestOutputStream(packed, sum);
             in.transferTo(summed);

@@ -34,6 +34,17 @@ class SnapshotTagSafetyTest {
     }
 
     @Test
+    void fix_tags_repairs_a_volume_that_has_inherited_the_empty_tag() {
+        String id = Worlds.volumeId(Worlds.CLUSTER, "main", "b");
+        World world = THREE.withVolume(id, v -> v.detached().tag("KubernetesCluster", ""));
+        try (Cloud cloud = SetHistory.start(world)) {
+            SetHistory.run(cloud, "verify-quorum-volumes").mustEnd("degraded", 21);
+            SetHistory.run(cloud, "fix-tags --yes").mustEnd("done", 0);
+            SetHistory.run(cloud, "verify-quorum-volumes").mustEnd("healthy", 0);
+        }
+    }
+
+    @Test
     void a_run_that_ends_before_it_tags_leaves_no_restorable_set_of_empty_volumes() {
         World recreated =
                 THREE.withVolumes(v -> v.id(Worlds.id("vol", v.id())).createdAt(SetHistory.ago(5)))
