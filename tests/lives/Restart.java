@@ -65,10 +65,11 @@ final class Restart {
         List<Map<String, String>> tags = new ArrayList<>();
         account.volumes.values().forEach(volume -> tags.add(volume.tags));
         account.snapshots.values().forEach(snapshot -> tags.add(snapshot.tags()));
+        // Our snapshots have this tag empty.
         tags.removeIf(
                 of ->
-                        !of.getOrDefault("KubernetesCluster", Account.CLUSTER)
-                                .equals(Account.CLUSTER));
+                        !List.of("", Account.CLUSTER)
+                                .contains(of.getOrDefault("KubernetesCluster", "")));
         return tags.stream().anyMatch(of -> of.getOrDefault(key, "").startsWith(member + "/"));
     }
 
