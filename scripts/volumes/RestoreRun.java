@@ -288,7 +288,7 @@ public final class RestoreRun {
         return result;
     }
 
-    /** If only a key stands in the way that the data does not need, names a command without it. */
+    /** If an optional KMS key is the only reason for a refusal, prints a command without it. */
     private Proposal withWayPastKey(Proposal proposal, Restore restore) {
         Optional<Workaround> way =
                 restore.newVolumes().values().stream()

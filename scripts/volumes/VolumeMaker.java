@@ -173,7 +173,11 @@ public final class VolumeMaker implements ChangeMaker {
         Restore.NewVolume volume = restore.newVolumes().get(target);
         boolean isLikely = keys.hasChosenKey(volume) || tokens.hasSpentOne(target);
         return wait.awaitUsable(
-                id, () -> (isLikely || wait.wasSeenAlive(id)) && requests.isDropped(id));
+                id,
+                () -> {
+                    boolean isWorthAsking = isLikely || wait.wasSeenAlive(id);
+                    return isWorthAsking && requests.isDropped(id);
+                });
     }
 
     /** Throws if another volume is not worth trying. */
