@@ -18,7 +18,7 @@ public interface ChangeMaker {
      * Waits until the volume that a change made can be used, and returns its id. The id is another one when the first volume
      * failed.
      *
-     * @throws AwsFailure of code VolumeFailed when there is none
+     * @throws AwsFailure of code VOLUME_FAILED when there is none
      */
     default String settled(PlannedChange creation) {
         return creation.resource();

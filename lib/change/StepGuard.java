@@ -42,7 +42,7 @@ public final class StepGuard implements PlanExecution.Guard {
     /**
      * Looks again before the first of these changes, or after the last change when none is left.
      *
-     * @throws AwsFailure of code ChangedMeanwhile when they must not be made any more
+     * @throws AwsFailure of code CHANGED_MEANWHILE when they must not be made any more
      */
     @Override
     public void before(List<PlannedChange> left) {

@@ -21,8 +21,8 @@ public record TagChanger(Lookout lookout, Ec2Writer writer) implements ChangeMak
     /**
      * Makes a TAG or an UNTAG.
      *
-     * @throws AwsFailure of code ChangedMeanwhile when a key has neither the value it had nor the one it is to get; of code
-     *                    NotReadBack when EC2 does not show what it accepted
+     * @throws AwsFailure of code CHANGED_MEANWHILE when a key has neither the value it had nor the one it is to get; of code
+     *                    NOT_READ_BACK when EC2 does not show what it accepted
      */
     @Override
     public ChangeResult make(PlannedChange change) {

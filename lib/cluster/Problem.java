@@ -64,8 +64,7 @@ public record Problem(String code, Severity severity, String resource, String su
 
     /** The code in capitals and without a tag key. Empty for AWS's own codes, which keep AWS's spelling. */
     public String id() {
-        return Arrays.stream(ProblemCode.values()).filter(known -> known.word().equals(code)).map(Enum::name).findFirst()
-                .orElse(code.matches("[A-Z]+(_[A-Z]+)*(:.*)?") ? code.split(":", 2)[0] : "");
+        return code.matches("[A-Z]+(_[A-Z]+)*(:.*)?") ? code.split(":", 2)[0] : "";
     }
 
     /** Whether it has any of these codes. */

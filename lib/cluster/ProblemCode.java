@@ -36,15 +36,15 @@ public enum ProblemCode implements ReportCode {
             "re-run restore-volume to finish it, or end it with restore-volume --rollback"),
     WOULD_WORSEN("a member would lose its usable volume, or a quorum would start without newer data", "identify which volumes hold the data before tagging any"),
     STRAY_SNAPSHOT("EC2 snapshotted an excluded volume", "delete the snapshot; it is not part of the snapshot set"),
-    NO_REGION("NoRegion", "no AWS region is configured", "specify the region: --region REGION"),
-    NO_CREDENTIALS("NoCredentials", "no usable AWS credentials found", "log in, or specify a profile: --profile NAME"),
+    NO_REGION("no AWS region is configured", "specify the region: --region REGION"),
+    NO_CREDENTIALS("no usable AWS credentials found", "log in, or specify a profile: --profile NAME"),
     BAD_SETTING("an AWS environment variable, profile or configuration file has an invalid value", "correct the setting"),
     REGION_CONFLICT("AWS_DEFAULT_REGION differs from the region of --profile; the profile's region is used, unlike in the AWS CLI",
             "specify the region: --region REGION"),
     OTHER_IDENTITY("a configured role gave no credentials, so other ones are used",
             "repair that role, or remove its settings"),
-    GARBLED_REPLY("GarbledReply", "a truncated or non-EC2 response was ignored", "run the command again"),
-    NOT_MADE("NotMade", "EC2 accepted a request but did not complete it", "run the command again"),
+    GARBLED_REPLY("a truncated or non-EC2 response was ignored", "run the command again"),
+    NOT_MADE("EC2 accepted a request but did not complete it", "run the command again"),
     LIVE_QUORUM(
             "a quorum's volumes are attached to running nodes; restoring a snapshot alongside them would endanger acknowledged writes",
             "give the lost member an empty volume: restore-volume --etcd ETCD --member MEMBER --empty"),
@@ -108,12 +108,12 @@ public enum ProblemCode implements ReportCode {
     CLOCK_BEHIND("a snapshot's timestamp is ahead of the local clock", "correct the clock, then retry"),
     NOTHING_LOST("no etcd cluster in the snapshot set is lost", "to restore one anyway, use --etcd NAME"),
     SET_NOT_NAMED("changes require an explicit snapshot set", "specify it: --set ID"),
-    UNKNOWN_RESTORE("UNKNOWN_RUN", "the restore has nothing left to roll back", ""),
+    UNKNOWN_RESTORE("the restore has nothing left to roll back", ""),
     MADE_SINCE("a volume created after the restore has later writes and cannot join the old volumes",
             "roll back what created it, or remove its etcd tag"),
     RESTORED_BEFORE("the volume was already restored from this snapshot set and has later writes",
             "to restore it again, roll back first: restore-volume --rollback"),
-    LATER_RESTORE("LATER_RUN", "a later restore retired one of this restore's volumes", "roll back the later restore first"),
+    LATER_RESTORE("a later restore retired one of this restore's volumes", "roll back the later restore first"),
     BACKUP_FIRST("no intact volume survives; restore etcd-manager's S3 backup instead if it is newer than the snapshot set",
             "etcd-manager-ctl --backup-store=STORE list-backups"),
     BACKUP_STORE("etcd-manager discards restored data if etcd-cluster-created is missing, or a restore command is pending. Add"
@@ -167,11 +167,11 @@ public enum ProblemCode implements ReportCode {
     EXPECTED_TIME("the estimated duration of the restore steps, if known", ""),
     LAZY_LOAD("a restored volume is slow until every block has been read", "preload it with --init-rate 300"),
     OVERRIDDEN("an option disabled a safety check; acknowledged writes may be lost", ""),
-    VOLUME_FAILED("VolumeFailed", "a new volume disappeared, failed or never became available",
+    VOLUME_FAILED("a new volume disappeared, failed or never became available",
             "check the KMS key and the volume, then retry"),
-    CHANGED_MEANWHILE("ChangedMeanwhile", "someone else changed the volumes after planning, so the step did not run",
+    CHANGED_MEANWHILE("someone else changed the volumes after planning, so the step did not run",
             "review the plan again"),
-    NOT_READ_BACK("NotReadBack", "EC2 accepted a change but does not show it", "run the command again"),
+    NOT_READ_BACK("EC2 accepted a change but does not show it", "run the command again"),
     MEMBER_DOUBTFUL("the member can start from the snapshot, with a caveat", ""),
     GIVEN_UP("the snapshot has writes that an earlier restore discarded, and cannot join that restore's volumes; or its volume was rolled back",
             "use that restore's snapshot set or one taken since; if it is refused, --discard-survivors goes back anyway, and loses the later writes"),
@@ -306,26 +306,17 @@ public enum ProblemCode implements ReportCode {
     NO_REHEARSAL("the game day could not run on this machine", ""),
     BUG("unexpected error; please report it", "");
 
-    private final String word;
     private final String sentence;
     private final String remedy;
 
     ProblemCode(String sentence, String remedy) {
-        this.word = name();
-        this.sentence = sentence;
-        this.remedy = remedy;
-    }
-
-    /** @param word the spelling that reports had before all codes were capitals; pipes may rely on it */
-    ProblemCode(String word, String sentence, String remedy) {
-        this.word = word;
         this.sentence = sentence;
         this.remedy = remedy;
     }
 
     @Override
     public String word() {
-        return word;
+        return name();
     }
 
     @Override

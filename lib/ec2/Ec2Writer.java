@@ -181,7 +181,7 @@ public final class Ec2Writer {
      * Deletes a snapshot.
      *
      * @param seen as EC2 showed it just before: it must be ours and marked for deletion
-     * @throws AwsFailure of code ChangedMeanwhile when it is not
+     * @throws AwsFailure of code CHANGED_MEANWHILE when it is not
      */
     public void deleteSnapshot(Snapshot seen) {
         if (!SnapshotRecord.isOwn(seen) || !SnapshotRecord.isMarked(seen)) {

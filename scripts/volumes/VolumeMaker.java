@@ -152,7 +152,7 @@ public final class VolumeMaker implements ChangeMaker {
     /**
      * Waits until a volume is usable or the run is interrupted, and returns its id.
      *
-     * @throws AwsFailure with the code VolumeFailed if no volume becomes usable
+     * @throws AwsFailure with the code VOLUME_FAILED if no volume becomes usable
      */
     @Override
     public String settled(PlannedChange creation) {

@@ -74,7 +74,7 @@ final class VolumeWait {
      *
      * @param isDropped is asked while EC2 does not list the volume
      * @return false if the volume is gone or in error
-     * @throws AwsFailure with the code VolumeFailed after the timeout
+     * @throws AwsFailure with the code VOLUME_FAILED after the timeout
      */
     boolean awaitUsable(String id, BooleanSupplier isDropped) {
         expect(id);

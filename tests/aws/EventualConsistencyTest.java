@@ -34,7 +34,7 @@ class EventualConsistencyTest {
         try (RestoreFixture account = RestoreFixture.start(RestoreFixture.quorumLost())) {
             account.proxy().refuse(NOT_FOUND, "CreateTags"::equals);
             Harness.Ran ran = account.restoreKeeping().mustEnd("partial", 21);
-            assertTrue(ran.errors().contains("ChangedMeanwhile"), ran.shown());
+            assertTrue(ran.errors().contains("CHANGED_MEANWHILE"), ran.shown());
         }
     }
 }

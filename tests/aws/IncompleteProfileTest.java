@@ -69,7 +69,7 @@ class IncompleteProfileTest {
     void the_error_names_the_profile_and_the_setting(String settings, String error)
             throws IOException {
         Harness.Ran ran = verify(settings, Map.of(), "--profile", "prod").mustEnd("unknown", 22);
-        assertTrue(ran.err().contains("NoCredentials: profile " + error), ran.err());
+        assertTrue(ran.err().contains("NO_CREDENTIALS: profile " + error), ran.err());
         assertFalse(ran.shown().contains("hush"), ran.shown());
     }
 

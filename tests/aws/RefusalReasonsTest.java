@@ -69,7 +69,7 @@ class RefusalReasonsTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"other, 22, NoCredentials", "default, 0, Using profile default instead"})
+    @CsvSource({"other, 22, NO_CREDENTIALS", "default, 0, Using profile default instead"})
     void a_refused_service_account_is_named(String profile, int exitCode, String result)
             throws Exception {
         String reason = "Not authorized to perform sts:AssumeRoleWithWebIdentity";

@@ -150,9 +150,9 @@ public class RepliesTest {
     private static void assertNothingConcluded(Harness.Ran ran, Between endpoint) {
         assertEquals(22, ran.code(), ran.err() + ran.out());
         assertEquals("unknown", ran.json().get("outcome").asString());
-        assertEquals(List.of("GarbledReply"), ran.texts("problems", "code"), ran.out());
+        assertEquals(List.of("GARBLED_REPLY"), ran.texts("problems", "code"), ran.out());
         assertEquals(0, ran.json().get("etcd_clusters").size(), ran.out());
-        assertTrue(ran.err().lines().anyMatch(l -> l.startsWith("Error: describing volumes in eu-central-1: GarbledReply")),
+        assertTrue(ran.err().lines().anyMatch(l -> l.startsWith("Error: describing volumes in eu-central-1: GARBLED_REPLY")),
                 ran.err());
         assertEquals(List.of(), endpoint.writes());
     }
@@ -188,7 +188,7 @@ public class RepliesTest {
              })) {
             Processes.Ended ended = Harness.process(endpoint.endpoint(), "VerifyQuorumVolumes").end();
             assertEquals(22, ended.code(), ended.err());
-            assertTrue(ended.err().matches("Error: .*GarbledReply.*\nTry: .*\n"), ended.err());
+            assertTrue(ended.err().matches("Error: .*GARBLED_REPLY.*\nTry: .*\n"), ended.err());
         }
     }
 
@@ -213,7 +213,7 @@ public class RepliesTest {
                      + "</progress></item></snapshotSet></DescribeSnapshotsResponse>"))) {
             Harness.Ran ran = endpoint.harness().restoreVolume("--cluster", Worlds.CLUSTER, "--set", "night-1");
             ran.mustEnd("unknown", 22);
-            assertEquals(List.of("GarbledReply"), ran.texts("problems", "code"), ran.out());
+            assertEquals(List.of("GARBLED_REPLY"), ran.texts("problems", "code"), ran.out());
         }
     }
 
@@ -298,7 +298,7 @@ public class RepliesTest {
                         "s1", "--discard-survivors",
                         "--yes", "--plan", plan.json().get("plan_id").asString());
                 assertEquals(20, ran.code(), ran.err() + ran.out());
-                assertTrue(ran.texts("problems", "code").contains("ChangedMeanwhile"), ran.out());
+                assertTrue(ran.texts("problems", "code").contains("CHANGED_MEANWHILE"), ran.out());
                 assertEquals(List.of("not_reached"), ran.texts("changes", "status").stream().distinct().toList());
                 assertEquals(List.of(), endpoint.writes());
             }

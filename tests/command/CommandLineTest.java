@@ -124,7 +124,7 @@ class CommandLineTest {
                 "http://127.0.0.1:1"), JBANG, "verify-quorum-volumes", "--profile", "portal");
         assertEquals(22, ended.code(), ended.err());
         assertFalse(ended.err().contains("\tat "), ended.err());
-        assertTrue(ended.err().contains("Error: describing volumes in eu-central-1: NoCredentials"), ended.err());
+        assertTrue(ended.err().contains("Error: describing volumes in eu-central-1: NO_CREDENTIALS"), ended.err());
         assertTrue(ended.err().endsWith("Try: aws sso login --profile portal\n"), ended.err());
     }
 
@@ -152,7 +152,7 @@ class CommandLineTest {
                 "AWS_SHARED_CREDENTIALS_FILE", "/nonexistent", "AWS_CONFIG_FILE", "/nonexistent"),
                 JBANG, "verify-quorum-volumes", "--endpoint-url", "http://127.0.0.1:1");
         assertEquals(22, ended.code(), ended.err());
-        assertEquals("Error: describing volumes in eu-central-1: NoCredentials: the AWS SDK found no credentials"
+        assertEquals("Error: describing volumes in eu-central-1: NO_CREDENTIALS: the AWS SDK found no credentials"
                 + "; to try etcd-ops without AWS: " + CommandWords.quoted(JBANG)
                 + " game-day\nTry: aws configure sso\n",
                 ended.err().replaceAll("(?m)^\\[jbang\\].*\n", ""));

@@ -40,9 +40,6 @@ class CodesPageTest {
 
             ## Problems
 
-            Some codes keep an old spelling in `problems[].code` for compatibility. `id` always has
-            the spelling of the heading.
-
             ### NO_KOPS_UPDATE
 
             kops and Terraform can create empty volumes, which nodes mount in place of the missing
@@ -103,9 +100,6 @@ class CodesPageTest {
         for (ProblemCode problem : ProblemCode.values()) {
             if (!reasons.contains(problem.name())) {
                 page.append("\n### " + problem + "\n").append(describe(problem));
-            }
-            if (!problem.word().equals(problem.name())) {
-                page.append("\nOld spelling: `" + problem.word() + "`.\n");
             }
         }
         return page.toString();

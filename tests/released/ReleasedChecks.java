@@ -149,7 +149,7 @@ final class ReleasedChecks {
         boolean isLive = volume.tags().containsKey("KubernetesCluster");
         return switch (refusal.code()) {
             case "STILL_ATTACHED" -> world.instance(volume.attachedTo()).state().equals("running");
-            case "LATER_RUN", "LATER_RESTORE" -> volume.tags().containsKey("etcd-ops/retired-by");
+            case "LATER_RESTORE" -> volume.tags().containsKey("etcd-ops/retired-by");
             case "MADE_SINCE", "DUPLICATE_MEMBER" -> isLive;
             case "BEHIND_QUORUM" -> hasQuorumGoneOn(volume, world);
             default -> false;

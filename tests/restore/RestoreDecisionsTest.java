@@ -148,7 +148,7 @@ public class RestoreDecisionsTest {
     }
 
     public static Stream<RestoreGuardsTest.Refused> refusals() {
-        Set<String> ofCommands = Set.of("PLAN_DIFFERS", "UNKNOWN_RUN", "CLUSTER_UNSEEN");
+        Set<String> ofCommands = Set.of("PLAN_DIFFERS", "UNKNOWN_RESTORE", "CLUSTER_UNSEEN");
         return RestoreGuardsTest.refusals().filter(row -> row.refusals.stream().noneMatch(r ->
                 ofCommands.contains(r.split(" ")[0]) || r.equals("NO_SNAPSHOT snap-0123456789abcdef0")));
     }

@@ -77,7 +77,7 @@ class CheckBeforeStopTest {
         "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
         "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
         "manual-restore, SET=s1 DISCARD=--discard-survivors, true, Goes back.",
-        "roll-back-a-restore, RESTORE=s1.1, false, UNKNOWN_RUN"
+        "roll-back-a-restore, RESTORE=s1.1, false, UNKNOWN_RESTORE"
     })
     void nothing_is_stopped_without_a_plan(String page, String values, boolean stops, String said)
             throws Exception {

@@ -3,7 +3,6 @@ package runbooks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import cluster.ProblemCode;
 
 import docs.RepositoryTest;
 
@@ -59,16 +58,6 @@ class RunbookConsistencyTest {
                 matches("(?m)^\\w+_\\w+(?=\\(\\))", read("commands.sh") + read("on-a-node.sh"))
                         .filter(name -> words.contains(name) && !index.contains("`" + name))
                         .toList());
-    }
-
-    @Test
-    void a_code_with_an_old_spelling_links_to_its_heading() {
-        for (ProblemCode code : ProblemCode.values()) {
-            if (!code.word().equals(code.name())) {
-                assertNoPageHas(
-                        "`" + code.word() + "`(?!]\\(../docs/codes.md#(?i)" + code.name() + ")");
-            }
-        }
     }
 
     @ParameterizedTest

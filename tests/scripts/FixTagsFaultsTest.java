@@ -178,7 +178,7 @@ class FixTagsFaultsTest {
             cloud.fault(Fault.stale("CreateTags", Duration.ofHours(1)));
             Harness.Ran ran = fix(cloud);
             assertEquals(22, ran.code(), ran.shown());
-            assertTrue(FixTagsFixture.errors(ran).contains("NotReadBack"), ran.shown());
+            assertTrue(FixTagsFixture.errors(ran).contains("NOT_READ_BACK"), ran.shown());
             assertEquals(List.of("failed", "not_reached"), ran.statuses());
         }
     }
@@ -215,7 +215,7 @@ class FixTagsFaultsTest {
         try (Cloud cloud = Cloud.start(TAGS_WRONG)) {
             Harness.Ran ran = fixBeside(cloud, "KubernetesCluster", "mine.tld");
             assertEquals(21, ran.code(), ran.shown());
-            assertTrue(FixTagsFixture.errors(ran).contains("ChangedMeanwhile"), ran.shown());
+            assertTrue(FixTagsFixture.errors(ran).contains("CHANGED_MEANWHILE"), ran.shown());
             assertEquals(List.of("done", "failed"), ran.statuses());
             assertEquals("mine.tld", FixTagsFixture.tags(cloud).get(MAIN_C).get("KubernetesCluster"));
         }
@@ -240,7 +240,7 @@ class FixTagsFaultsTest {
             TagChanger tags = new TagChanger(new Lookout(queries, queries.facts(), Set.of()), new Ec2Writer(connection));
             PlannedChange tag = new PlannedChange(PlannedChange.Action.TAG, MAIN_C, MAIN_C, "main", "c", "", Map.of(),
                     Map.of("owner", "us"));
-            assertEquals("ChangedMeanwhile", assertThrows(AwsFailure.class, () -> tags.make(tag)).code());
+            assertEquals("CHANGED_MEANWHILE", assertThrows(AwsFailure.class, () -> tags.make(tag)).code());
             assertEquals(List.of(), FixTagsFixture.writes(cloud));
         }
     }

@@ -289,7 +289,7 @@ class PruneSnapshotsTest {
             for (World.Snapshot s : world.snapshots()) {
                 PlannedChange delete = new PlannedChange(PlannedChange.Action.DELETE_SNAPSHOT, s.id(), s.id(), "", "", "",
                         Map.of(), Map.of());
-                assertEquals("ChangedMeanwhile", assertThrows(AwsFailure.class, () -> pruner.make(delete)).code());
+                assertEquals("CHANGED_MEANWHILE", assertThrows(AwsFailure.class, () -> pruner.make(delete)).code());
             }
             assertEquals(12, cloud.snapshots().size());
         }

@@ -186,7 +186,7 @@ class RestoreAdversaryTest {
 
         private void endMustBeRight(Harness.Ran ran, Cloud cloud) {
             // A volume that is deleted before EC2 has listed it is waited for. If it was the only change, none is left.
-            boolean isNeverListed = act == Adversary.Act.DELETE_NEW && ran.code() == 22 && ran.errors().contains("VolumeFailed");
+            boolean isNeverListed = act == Adversary.Act.DELETE_NEW && ran.code() == 22 && ran.errors().contains("VOLUME_FAILED");
             if (!List.of(0, 20, 21).contains(ran.code()) && !isNeverListed) {
                 wrong.add("ended with " + ran.code() + " " + ran.errors());
             }
@@ -222,7 +222,7 @@ class RestoreAdversaryTest {
             Set<String> unsaid = new TreeSet<>(called);
             unsaid.removeAll(reported);
             unsaid.removeAll(undone);
-            unsaid.removeIf(line -> ran.texts("problems", "code").contains("VolumeFailed") && line.startsWith("create_volume ")
+            unsaid.removeIf(line -> ran.texts("problems", "code").contains("VOLUME_FAILED") && line.startsWith("create_volume ")
                     && ran.texts("problems", "resource").contains(line.substring("create_volume ".length())));
             reported.removeAll(called);
             if (!reported.isEmpty() || !unsaid.isEmpty()) {

@@ -140,7 +140,7 @@ class RestoreFaultsTest {
                 RestoreFixture.quick().volumeCreating(Duration.ofMillis(300)))) {
             account.cloud().fault(Fault.next(9, "CreateVolume", Fault.Kind.VOLUME_VANISHES));
             Harness.Ran ran = account.restoreS1();
-            assertTrue(ran.errors().contains("VolumeFailed"), ran.shown());
+            assertTrue(ran.errors().contains("VOLUME_FAILED"), ran.shown());
             assertTrue(List.of(21, 22).contains(ran.code()), ran.shown());
             assertEquals(RestoreChecks.tags(LOST.volumes()), account.tags());
             RestoreChecks.mustBeAsReported(LOST, ran, account.cloud().volumes());
@@ -158,7 +158,7 @@ class RestoreFaultsTest {
             showErrors(account);
             Harness.Ran ran = account.restoreS1().mustEnd("unknown", 22);
             assertEquals(List.of("failed", "failed", "not_reached"), ran.statuses().stream().limit(3).toList());
-            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("the volume's state is error"), ran.shown());
+            assertTrue(ran.errors().contains("VOLUME_FAILED") && ran.err().contains("the volume's state is error"), ran.shown());
             account.oldVolumesMustHaveTheirOldTags();
         }
     }
@@ -180,7 +180,7 @@ class RestoreFaultsTest {
     void a_volume_that_stays_in_the_making_is_given_up_and_found_again() {
         try (RestoreFixture account = RestoreFixture.start(LOST, RestoreFixture.quick().volumeCreating(Duration.ofHours(1)))) {
             Harness.Ran ran = account.restoreS1("--timeout", "0s");
-            assertTrue(ran.errors().contains("VolumeFailed") && ran.err().contains("the volume's state is creating"), ran.shown());
+            assertTrue(ran.errors().contains("VOLUME_FAILED") && ran.err().contains("the volume's state is creating"), ran.shown());
             Harness.Ran tooEarly = account.restoreS1("--timeout", "0s");
             assertEquals(ran.errors(), tooEarly.errors(), tooEarly.shown());
             account.oldVolumesMustHaveTheirOldTags();
@@ -214,7 +214,7 @@ class RestoreFaultsTest {
                     }
                 })) {
             Harness.Ran ran = account.through(proxy, C, "--set", "s1", "--yes").mustEnd("partial", 21);
-            assertTrue(ran.errors().contains("ChangedMeanwhile"), ran.shown());
+            assertTrue(ran.errors().contains("CHANGED_MEANWHILE"), ran.shown());
             Map<String, String> tags = account.tags().get(old);
             assertEquals("evidence", tags.get("Name"));
             assertEquals(Worlds.CLUSTER, tags.get("KubernetesCluster"));

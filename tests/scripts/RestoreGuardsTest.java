@@ -410,7 +410,7 @@ public class RestoreGuardsTest {
                         .asked("--set s1 --etcd main").with("NO_SNAPSHOT s1"),
                 new Refused("the plan id is of another plan", LOST).asked("--set s1 --plan 0123456789ab")
                         .besideLost("main/b", "main/c").with("PLAN_DIFFERS"),
-                new Refused("the restore is not there", LOST).asked("--rollback s9.1").with("UNKNOWN_RUN s9.1"));
+                new Refused("the restore is not there", LOST).asked("--rollback s9.1").with("UNKNOWN_RESTORE s9.1"));
     }
 
     public static Stream<Refused> refusals() {
@@ -587,7 +587,7 @@ public class RestoreGuardsTest {
     @Test
     void a_rollback_is_refused_while_a_later_restore_stands() {
         try (RestoreFixture account = twoRestores()) {
-            rollbackMustBeRefused(account, "s1.1", "LATER_RUN");
+            rollbackMustBeRefused(account, "s1.1", "LATER_RESTORE");
         }
     }
 

@@ -69,7 +69,7 @@ class RestoreKeysTest {
             cloud.fault(Fault.next("DescribeKey", Fault.Kind.DENIED));
             Harness.Ran ran = Harness.in(cloud).restoreVolume(RESTORE);
             assertEquals(22, ran.code(), ran.out());
-            assertTrue(ran.texts("problems", "code").contains("VolumeFailed"), ran.out());
+            assertTrue(ran.texts("problems", "code").contains("VOLUME_FAILED"), ran.out());
             long looks = cloud.journal().stream().filter(r -> r.action().equals("DescribeVolumes")).count();
             assertTrue(looks < 30, looks + " looks at volumes, one or two a second");
             assertTrue(cloud.volumes().containsAll(before), "the old volumes are as they were");
