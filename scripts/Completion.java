@@ -26,8 +26,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import report.Console;
-import report.HelpLayout;
+import output.Console;
+import output.HelpLayout;
 import report.Report;
 import command.Typed;
 

@@ -2,15 +2,19 @@
 //DESCRIPTION Copy a snapshot set to another region or account. Shows a plan first.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES copies/package-info.java
 
 package scripts;
@@ -20,8 +24,6 @@ import aws.Connection;
 import change.HiddenEtcdOption;
 import change.PlanOptions;
 import change.PlanResult;
-
-import cluster.Problem;
 
 import command.ClusterOptions;
 import command.Context;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Outcome;
+import report.Problem;
 
 import scripts.copies.DailyCopy;
 import scripts.copies.Destination;

@@ -2,16 +2,20 @@
 //DESCRIPTION Run a local recovery drill: lose quorum, restore, verify the data. Needs no AWS.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/html/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/gameday/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java
@@ -26,6 +30,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
+import output.EtcdReport;
 import tools.jackson.databind.node.ObjectNode;
 import gameday.Day;
 import gameday.DayPage;
@@ -40,12 +45,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import practice.Worlds;
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+import tags.ProblemCode;
 import report.Foreseen;
-import report.Launcher;
+import output.Launcher;
 import report.Outcome;
-import report.Report;
 import command.Context;
 import command.ReportingCommand;
 
@@ -145,7 +149,7 @@ public final class GameDay extends ReportingCommand {
     }
 
     @Override
-    protected String page(Report finished) {
+    protected String page(EtcdReport finished) {
         return DayPage.of(day).html();
     }
 

@@ -2,6 +2,7 @@
 //DESCRIPTION Check that the data in snapshots can restore etcd quorum, or export a backup.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
@@ -9,13 +10,16 @@
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/data/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restoretest/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES export/package-info.java
 //SOURCES inspect/package-info.java
 
@@ -31,6 +35,8 @@ import etcd.PrivateFolder;
 import image.Inspected;
 import image.Judged;
 
+import output.EtcdReport;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +44,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import report.Outcome;
-import report.Report;
 
 import restoretest.StartOptions;
 
@@ -254,7 +259,7 @@ public final class InspectSnapshot extends ReportingCommand {
     }
 
     @Override
-    protected String page(Report finished) {
+    protected String page(EtcdReport finished) {
         return findings.page(finished);
     }
 

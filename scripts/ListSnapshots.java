@@ -2,18 +2,24 @@
 //DESCRIPTION List the recovery points: snapshot sets and the latest S3 backups. Read-only.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/inventory/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES listing/package-info.java
 
 package scripts;
+
+import account.Snapshot;
 
 import aws.AwsFailure;
 import aws.KeyStates;
@@ -24,9 +30,7 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.LeftBehind;
 import cluster.Plural;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import command.ClusterOptions;
 import command.Context;
@@ -39,6 +43,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Outcome;
+import report.Problem;
 import report.Row;
 import report.RowText;
 import report.Rows;

@@ -2,11 +2,15 @@
 //DESCRIPTION Run a local AWS simulator, for one command or until stopped.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/history/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES ../tests/rehearsal/disk/package-info.java
 //SOURCES ../tests/rehearsal/iam/package-info.java
 //SOURCES ../tests/rehearsal/node/package-info.java
@@ -42,9 +46,9 @@ import practice.Refusal;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-import report.Console;
-import report.HelpLayout;
-import report.Launcher;
+import output.Console;
+import output.HelpLayout;
+import output.Launcher;
 import report.Outcome;
 import report.Report;
 

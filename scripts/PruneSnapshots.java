@@ -2,19 +2,25 @@
 //DESCRIPTION Delete snapshot sets according to a retention policy. Shows a plan first.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/inventory/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES retention/package-info.java
 
 package scripts;
+
+import account.Snapshot;
 
 import change.HiddenEtcdOption;
 import change.Lookout;
@@ -25,7 +31,6 @@ import change.ProposedPlan;
 
 import cluster.Facts;
 import cluster.Plan;
-import cluster.Snapshot;
 
 import command.ClusterOptions;
 import command.Context;

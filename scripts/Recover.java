@@ -28,13 +28,14 @@ import command.TextForm;
 
 import ec2.Ec2Writer;
 
+import output.Console;
+import output.EtcdReport;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import report.Console;
 import report.Outcome;
-import report.Report;
 
 import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.CommandsFile;
@@ -207,7 +208,7 @@ public final class Recover extends ReportingCommand {
                 ops.stop());
     }
 
-    private static Report runCommand(
+    private static EtcdReport runCommand(
             Context ops,
             CommandStep.Command which,
             List<String> given,

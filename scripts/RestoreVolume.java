@@ -2,20 +2,24 @@
 //DESCRIPTION Restore etcd volumes from a snapshot set. Shows a plan first.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/apply/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/change/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES volumes/package-info.java
 
 package scripts;
@@ -34,12 +38,13 @@ import html.JudgementPage;
 
 import image.Inspection;
 
+import output.EtcdReport;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Outcome;
-import report.Report;
 
 import restore.Restore;
 import restore.RestoreRequest.Stage;
@@ -252,7 +257,7 @@ public final class RestoreVolume extends ReportingCommand {
     }
 
     @Override
-    protected String page(Report finished) {
+    protected String page(EtcdReport finished) {
         return JudgementPage.of(finished).html();
     }
 

@@ -16,6 +16,9 @@ import command.OutputFile;
 import command.Typed;
 import command.TypedVariables;
 
+import output.Console;
+import output.HelpLayout;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +26,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-import report.Console;
-import report.HelpLayout;
 import report.Report;
 
 import scripts.schedule.CronJobs;

@@ -2,14 +2,18 @@
 //DESCRIPTION Snapshot all etcd volumes of one or all kops clusters. Never deletes anything.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES snapshots/package-info.java
 
 package scripts;

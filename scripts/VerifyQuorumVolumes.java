@@ -2,18 +2,22 @@
 //DESCRIPTION Check whether the EBS volumes of each etcd cluster can form a quorum. Read-only.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/html/package-info.java
 //SOURCES ../lib/image/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restore/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/steps/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES quorum/package-info.java
 
 package scripts;
@@ -32,12 +36,13 @@ import html.JudgementPage;
 
 import image.Inspection;
 
+import output.EtcdReport;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Outcome;
-import report.Report;
 
 import scripts.quorum.CheckedClusters;
 import scripts.quorum.ClusterCheck;
@@ -132,7 +137,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
     }
 
     @Override
-    protected String page(Report finished) {
+    protected String page(EtcdReport finished) {
         return JudgementPage.of(finished).html();
     }
 

@@ -3,19 +3,23 @@
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
+//SOURCES ../lib/account/package-info.java
 //SOURCES ../lib/aws/package-info.java
 //SOURCES ../lib/cluster/package-info.java
 //SOURCES ../lib/command/package-info.java
 //SOURCES ../lib/ec2/package-info.java
 //SOURCES ../lib/data/package-info.java
 //SOURCES ../lib/etcd/package-info.java
+//SOURCES ../lib/history/package-info.java
 //SOURCES ../lib/image/package-info.java
 //SOURCES ../lib/inventory/package-info.java
+//SOURCES ../lib/output/package-info.java
 //SOURCES ../lib/process/package-info.java
 //SOURCES ../lib/report/package-info.java
 //SOURCES ../lib/restoretest/package-info.java
 //SOURCES ../lib/sets/package-info.java
 //SOURCES ../lib/store/package-info.java
+//SOURCES ../lib/tags/package-info.java
 //SOURCES backups/package-info.java
 //SOURCES freshness/package-info.java
 //SOURCES metrics/package-info.java

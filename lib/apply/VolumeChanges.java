@@ -13,14 +13,13 @@ import change.TagChanger;
 
 import cluster.Facts;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.Context;
 
 import ec2.Ec2Writer;
 
 import report.Foreseen;
+import report.Problem;
 
 import restore.Proposal;
 import restore.RecoveryPoints;
@@ -31,6 +30,8 @@ import sets.SnapshotSet;
 
 import steps.RecoverySteps;
 import steps.StopFirst;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import aws.PermanentRefusal.Caller;
-import cluster.ProblemCode;
+import tags.ProblemCode;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;

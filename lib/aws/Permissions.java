@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 
 import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
-import cluster.EtcdTag;
-import cluster.LiveTags;
-import cluster.OwnTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
 
 /**
  * Which calls a command line makes, on which resources, and under which conditions. The names of actions, resources and

@@ -5,8 +5,8 @@ import java.util.TreeSet;
 
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.Volume;
-import cluster.VolumeName;
+import account.Volume;
+import tags.VolumeName;
 import ec2.Ec2Queries;
 
 /**

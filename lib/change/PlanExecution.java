@@ -15,12 +15,12 @@ import aws.AwsFailure;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
-import report.ChangeSection.Change;
-import report.ChangeSection.Change.Status;
+import output.EtcdReport;
+import report.Problem;
+import tags.ProblemCode;
+import output.ChangeSection.Change;
+import output.ChangeSection.Change.Status;
 import report.Outcome;
-import report.Report;
 import process.Stop;
 
 /**
@@ -28,7 +28,7 @@ import process.Stop;
  * once it is true, a line on stderr. The report also lists the changes that were not reached.
  */
 public final class PlanExecution {
-    private final Report report;
+    private final EtcdReport report;
     private final Consumer<String> say;
     private final List<PlannedChange> planned;
     /** Of the change at the same place. */
@@ -43,7 +43,7 @@ public final class PlanExecution {
      *
      * @param open the changes of the plan that are not so already
      */
-    public PlanExecution(Report report, Plan plan, List<PlannedChange> open, Consumer<String> say) {
+    public PlanExecution(EtcdReport report, Plan plan, List<PlannedChange> open, Consumer<String> say) {
         this.report = report;
         this.say = say;
         this.planned = new ArrayList<>(plan.changes());

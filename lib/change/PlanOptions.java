@@ -6,7 +6,7 @@ import java.util.Optional;
 import command.TextForm;
 import picocli.CommandLine.Option;
 import cluster.Plan;
-import cluster.ProblemCode;
+import tags.ProblemCode;
 import report.Foreseen;
 import report.Outcome;
 

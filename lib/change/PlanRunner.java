@@ -6,8 +6,6 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 
@@ -15,6 +13,9 @@ import command.Context;
 
 import report.Foreseen;
 import report.Outcome;
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.HashMap;

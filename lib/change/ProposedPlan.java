@@ -3,7 +3,8 @@ package change;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
+
+import report.Problem;
 
 import java.time.Instant;
 import java.util.List;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import cluster.Facts;
-import cluster.Volume;
+import account.Volume;
 import cluster.PlannedChange;
 import aws.AwsFailure;
 import aws.Retries;

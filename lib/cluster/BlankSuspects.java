@@ -1,5 +1,9 @@
 package cluster;
 
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

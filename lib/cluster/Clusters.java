@@ -15,6 +15,19 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import account.Instance;
+import account.MemberSnapshot;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+import tags.Characters;
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.VolumeName;
+
 /**
  * To which kops cluster each etcd volume belongs. Three tags name the cluster and may disagree: KubernetesCluster,
  * kubernetes.io/cluster/CLUSTER and the end of Name. The cluster that most of the three name is taken. On a tie the cluster
@@ -55,7 +68,7 @@ public final class Clusters {
             }
         }
         for (Volume volume : facts.volumes()) {
-            boolean isLookedInto = facts.holderOf(volume).filter(holder -> !hasRole(holder.tags())).isPresent();
+            boolean isLookedInto = facts.holderOf(volume).filter(holder -> !ClusterTags.hasRole(holder.tags())).isPresent();
             boolean isOnNoNode = volume.exists() && (volume.attachedTo().isEmpty() || isLookedInto);
             Optional<String> source = isOnNoNode && !isEtcd(volume) ? sourceOf(volume) : Optional.empty();
             if (source.isPresent() && mayHaveReplaced(volume, source.get(), replaced)) {
@@ -72,7 +85,7 @@ public final class Clusters {
             saw(volume.createdAt());
             if (isEtcd(volume) || isUnclaimed(volume)) {
                 etcd.add(volume);
-                evidence(volume).forEach(cluster -> weight.merge(cluster, 1, Integer::sum));
+                ClusterTags.evidence(volume).forEach(cluster -> weight.merge(cluster, 1, Integer::sum));
             }
         }
         for (Instance node : facts.instances().values()) {
@@ -107,7 +120,7 @@ public final class Clusters {
         Optional<Snapshot> origin = facts.originOf(copy);
         Optional<String> retiredBy = facts.volume(source).flatMap(volume -> volume.tag(OwnTags.RETIRED_BY));
         if (retiredBy.isPresent()) {
-            return retiredBy.map(Restores::source).equals(origin.map(SnapshotRecord::of).flatMap(SnapshotRecord::set));
+            return retiredBy.map(OwnTags::sourceOf).equals(origin.map(SnapshotRecord::of).flatMap(SnapshotRecord::set));
         }
         Instant copiedAt = facts.beganWith(copy).orElseThrow();
         return !replacedZones.contains(copy.zone()) && !facts.isSavedAfter(source, copiedAt);
@@ -118,12 +131,12 @@ public final class Clusters {
      * from a snapshot was used if it has the tags of a node, which other tools give to what they put in the place of a volume.
      */
     private Optional<String> sourceOf(Volume volume) {
-        return facts.sourceOf(volume).filter(source -> source.equals(volume.snapshot()) || hasRole(volume.tags()));
+        return facts.sourceOf(volume).filter(source -> source.equals(volume.snapshot()) || ClusterTags.hasRole(volume.tags()));
     }
 
     /** @param weight how many volumes of the region name each cluster */
     private void index(Volume volume, Map<String, Integer> weight) {
-        List<String> evidence = evidence(volume);
+        List<String> evidence = ClusterTags.evidence(volume);
         Set<String> of = new LinkedHashSet<>(evidence);
         if (of.isEmpty() && volume.attachedTo().isEmpty() && !isUnclaimed(volume)) {
             nobodys.add(volume);
@@ -225,7 +238,7 @@ public final class Clusters {
 
     /** Whether an etcd cluster was removed on purpose. The spec decides, or else a tag on its last snapshot. */
     public boolean isRemoved(String cluster, String etcd) {
-        if (QuorumJudgement.REQUIRED_ETCDS.contains(etcd)) {
+        if (EtcdTag.REQUIRED_ETCDS.contains(etcd)) {
             return false;
         }
         if (!facts.specified().isEmpty()) {
@@ -266,7 +279,7 @@ public final class Clusters {
             String cluster = node.tags().getOrDefault(LiveTags.KUBERNETES_CLUSTER, "");
             // Other installers use the same role and cluster tags, and keep etcd on the node's own disk.
             boolean isOfKops = ControlPlane.isByKops(node, cluster) || !records(cluster).isEmpty();
-            if (node.isRunning() && hasRole(node.tags()) && isOfKops && !holders.contains(node.id())) {
+            if (node.isRunning() && ClusterTags.hasRole(node.tags()) && isOfKops && !holders.contains(node.id())) {
                 clusters.add(cluster);
             }
         }
@@ -280,7 +293,7 @@ public final class Clusters {
 
     /** Whether the volume's tags name another cluster that exists. */
     public boolean namesAnother(Volume volume, String cluster) {
-        return evidence(volume).stream()
+        return ClusterTags.evidence(volume).stream()
                 .filter(named -> !named.equals(cluster) && names.contains(named))
                 .anyMatch(other -> !isMisspelling(other, cluster));
     }
@@ -322,7 +335,7 @@ public final class Clusters {
 
     /** Whether no tag names a cluster, and snapshots recorded the volume for this one. */
     public boolean isOnlyRecordedFor(Volume volume, String cluster) {
-        return recorded.ownerOf(volume.id()).filter(of -> of.cluster().equals(cluster)).isPresent() && evidence(volume).isEmpty();
+        return recorded.ownerOf(volume.id()).filter(of -> of.cluster().equals(cluster)).isPresent() && ClusterTags.evidence(volume).isEmpty();
     }
 
     /**
@@ -349,24 +362,15 @@ public final class Clusters {
                 return false;
             }
         }
-        boolean isLeft = v.attachments().isEmpty() && v.snapshot().isEmpty() && hasRole(v.tags());
+        boolean isLeft = v.attachments().isEmpty() && v.snapshot().isEmpty() && ClusterTags.hasRole(v.tags());
         boolean isInPlace = isLeft || v.attachments().stream().anyMatch(a -> a.holds() && DEVICES.contains(a.device()));
-        boolean isNamed = v.tag(LiveTags.NAME).isPresent() && !hasRole(v.tags());
+        boolean isNamed = v.tag(LiveTags.NAME).isPresent() && !ClusterTags.hasRole(v.tags());
         return isInPlace && !isNamed && VolumeName.of(v).isEmpty();
-    }
-
-    static boolean hasRole(Map<String, String> tags) {
-        return tags.containsKey(LiveTags.ROLE_MASTER) || tags.containsKey(LiveTags.ROLE_CONTROL_PLANE);
-    }
-
-    /** kops tags the Auto Scaling group of control-plane nodes with a role key: `master` until 1.25, both since. */
-    public static boolean isNodeOf(String cluster, Instance instance) {
-        return areOfNode(cluster, instance.tags());
     }
 
     /** Tools that put a clone in the place of a volume give it the tags of the node. So does EC2 with the node's own disk. */
     public static boolean hasTagsOfNode(String cluster, Volume volume) {
-        return areOfNode(cluster, volume.tags()) && !isEtcd(volume);
+        return ClusterTags.isNodeOf(cluster, volume) && !isEtcd(volume);
     }
 
     /**
@@ -376,17 +380,9 @@ public final class Clusters {
     public static boolean isLeftByNode(Facts facts, String cluster, Volume volume) {
         boolean isFromImage = !volume.snapshot().isEmpty() && !volume.snapshot().startsWith("vol-")
                 && facts.originOf(volume).filter(origin -> !SnapshotRecord.hidesItsAge(origin)).isEmpty();
-        boolean isOnNode = facts.holderOf(volume).filter(node -> isNodeOf(cluster, node)).isPresent();
+        boolean isOnNode = facts.holderOf(volume).filter(node -> ClusterTags.isNodeOf(cluster, node)).isPresent();
         boolean mayBeOfEtcd = !isFromImage || volume.attachedTo().isPresent();
         return hasTagsOfNode(cluster, volume) && !isOnNode && mayBeOfEtcd;
-    }
-
-    private static boolean areOfNode(String cluster, Map<String, String> tags) {
-        return hasRole(tags) && nameCluster(cluster, tags);
-    }
-
-    private static boolean nameCluster(String cluster, Map<String, String> tags) {
-        return cluster.equals(tags.get(LiveTags.KUBERNETES_CLUSTER)) || tags.containsKey(LiveTags.clusterKey(cluster));
     }
 
     /**
@@ -396,7 +392,7 @@ public final class Clusters {
     public static boolean holdsAll(Facts facts, String cluster, Snapshot snapshot, Volume volume) {
         for (Instance node : facts.instances().values()) {
             boolean isLater = node.launchedAt().isAfter(snapshot.startAt()) || node.zone().equals(volume.zone());
-            if (node.isThere() && isNodeOf(cluster, node) && isLater) {
+            if (node.isThere() && ClusterTags.isNodeOf(cluster, node) && isLater) {
                 return false;
             }
         }
@@ -407,34 +403,17 @@ public final class Clusters {
     public static List<String> traces(Facts facts, String cluster) {
         List<String> traces = new ArrayList<>();
         for (Volume volume : facts.volumes()) {
-            boolean isOfCluster = evidence(volume).contains(cluster) || volume.hasTag(OwnTags.CLUSTER, cluster);
+            boolean isOfCluster = ClusterTags.evidence(volume).contains(cluster) || volume.hasTag(OwnTags.CLUSTER, cluster);
             if (volume.exists() && isOfCluster) {
                 traces.add(volume.id());
             }
         }
         for (Instance node : facts.instances().values()) {
-            if (nameCluster(cluster, node.tags())) {
+            if (ClusterTags.names(cluster, node)) {
                 traces.add(node.id());
             }
         }
         return traces;
-    }
-
-    /** Every cluster that the volume's own tags name; a cluster that is named twice stands twice. */
-    public static List<String> evidence(Volume v) {
-        List<String> named = new ArrayList<>();
-        v.tag(LiveTags.KUBERNETES_CLUSTER).ifPresent(named::add);
-        // While the volume is being retired, it has the tag twice.
-        v.tag(OwnTags.parked(LiveTags.KUBERNETES_CLUSTER)).filter(stashed -> !named.contains(stashed)).ifPresent(named::add);
-        for (String key : new TreeSet<>(v.tags().keySet())) {
-            if (LiveTags.isClusterKey(key)) {
-                named.add(LiveTags.clusterOfKey(key));
-            }
-        }
-        VolumeName.currentOrStashed(v).map(VolumeName::cluster).ifPresent(named::add);
-        named.replaceAll(Characters::trimmed);
-        named.removeIf(String::isEmpty); // as on our snapshots, whose tags a volume may have inherited
-        return named;
     }
 
     private Optional<String> plurality(List<String> named, Map<String, Integer> weight) {
@@ -447,6 +426,6 @@ public final class Clusters {
     private static Optional<String> ofHolder(Facts facts, Volume volume) {
         Optional<Instance> holder = facts.holderOf(volume);
         Optional<String> cluster = holder.map(i -> i.tags().get(LiveTags.KUBERNETES_CLUSTER));
-        return isUntagged(volume) ? cluster.filter(c -> isNodeOf(c, holder.orElseThrow())) : cluster;
+        return isUntagged(volume) ? cluster.filter(c -> ClusterTags.isNodeOf(c, holder.orElseThrow())) : cluster;
     }
 }

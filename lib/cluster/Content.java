@@ -5,6 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import account.Snapshot;
+import account.Volume;
+import history.CopyOrder;
+import history.Position;
+import history.RaftPosition;
+import tags.ClusterTags;
+import tags.Membership;
+
 /**
  * What a snapshot of a volume showed of its data, where somebody read it.
  *
@@ -121,7 +129,7 @@ public record Content(Kind kind, String cluster, Optional<Membership> member, Li
 
     /** Whether a node had taken the volume just before the snapshot, so that a quorum may have filled it since. */
     public static boolean isTooEarly(Snapshot snapshot, Volume volume, Facts facts) {
-        boolean isOnOtherMachine = facts.holderOf(volume).filter(holder -> !Clusters.hasRole(holder.tags())).isPresent();
+        boolean isOnOtherMachine = facts.holderOf(volume).filter(holder -> !ClusterTags.hasRole(holder.tags())).isPresent();
         boolean isOnNode = facts.runningHolderOf(volume).isPresent() && !isOnOtherMachine;
         return isOnNode && facts.joiningSince(volume).filter(snapshot.startAt().minus(JOINING)::isAfter).isEmpty();
     }

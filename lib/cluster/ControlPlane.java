@@ -1,5 +1,12 @@
 package cluster;
 
+import account.Instance;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.Generation;
+import tags.LiveTags;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +62,7 @@ final class ControlPlane {
     }
 
     private Optional<Instance> holderOf(Volume volume) {
-        return facts.holderOf(volume).filter(node -> Clusters.isNodeOf(cluster, node));
+        return facts.holderOf(volume).filter(node -> ClusterTags.isNodeOf(cluster, node));
     }
 
     /** How many nodes run in each zone. */

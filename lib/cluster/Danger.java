@@ -1,5 +1,7 @@
 package cluster;
 
+import report.Problem;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,11 @@
 package cluster;
 
+import account.Trace;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.Membership;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +42,7 @@ record DiscardedHistory(Origins origins) {
         for (Volume volume : origins.facts().volumes()) {
             boolean isOlder =
                     volume.isReadable() && volume.createdAt().isBefore(origin.createdAt());
-            if (!isOlder || !Clusters.evidence(volume).contains(origins.ledger().cluster())) {
+            if (!isOlder || !ClusterTags.evidence(volume).contains(origins.ledger().cluster())) {
                 continue;
             }
             Trace trace = Trace.of(volume);

@@ -1,6 +1,17 @@
 package cluster;
 
-import cluster.Reason.Code;
+import account.Instance;
+import account.Snapshot;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.Reader;
+import tags.Reason;
+import tags.Reason.Code;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -207,7 +218,8 @@ public record EtcdCluster(
         List<Member> running = new ArrayList<>();
         for (Member member : members) {
             Optional<Instance> holder = member.volume().flatMap(facts::holderOf);
-            boolean isOnNode = holder.filter(node -> Clusters.isNodeOf(cluster, node)).isPresent();
+            boolean isOnNode =
+                    holder.filter(node -> ClusterTags.isNodeOf(cluster, node)).isPresent();
             if (isOnNode && holder.get().isRunning()) {
                 running.add(member);
             }
@@ -226,6 +238,10 @@ public record EtcdCluster(
             waiting.removeIf(node -> claim.volume().attachedTo().equals(Optional.of(node.id())));
         }
         return waiting.stream().anyMatch(node -> node.zone().equals(zone));
+    }
+
+    boolean isOfMember(Snapshot snapshot, String name, Facts facts) {
+        return SnapshotSource.isOfMember(snapshot, cluster, new Membership(etcd, name), facts);
     }
 
     /** The snapshots with all of a volume that is not in its node's zone, the newest first. */

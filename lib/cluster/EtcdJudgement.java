@@ -1,9 +1,19 @@
 package cluster;
 
+import account.Volume;
+
 import cluster.EtcdCluster.Anew;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Reason.Code;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reader;
+import tags.Reason;
+import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,7 +147,7 @@ final class EtcdJudgement {
         boolean isStashed = volume.tag(OwnTags.parked(EtcdTag.key(etcd))).isPresent();
         boolean isOfNoOther =
                 EtcdTag.etcdsOn(volume).stream()
-                        .allMatch(other -> QuorumJudgement.isMistyped(volume, other));
+                        .allMatch(other -> Membership.isMistyped(volume, other));
         // The cluster in the Name may be mistyped too.
         boolean namesEtcd = VolumeName.of(volume).filter(n -> n.etcd().equals(etcd)).isPresent();
         boolean isHome = ledger.clusters().isHome(volume, ledger.cluster());

@@ -1,5 +1,13 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.VolumeName;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +21,9 @@ import java.util.regex.Pattern;
  * restore by hand with the example {@code eu-central-1a/eu-central-1a} (v1.24.0,
  * docs/operations/etcd_backup_restore_encryption.md), but has named that member {@code a} since
  * 1.5. Older clusters and hand-written specs do have such members, so the name alone is not enough.
+ *
+ * <p>A name is <i>confirmed</i> if kops or etcd has written it, and not a person. A zone that is
+ * not confirmed is a mistake. If no name at all is confirmed, only the form of the tags is left.
  */
 final class ExampleValues {
     private static final Predicate<String> ZONE =
@@ -20,6 +31,8 @@ final class ExampleValues {
 
     private final Ledger ledger;
     private final Facts facts;
+
+    /** Found on first use, because most clusters have no member that is named like a zone. */
     private Optional<Set<String>> confirmed = Optional.empty();
 
     ExampleValues(Ledger ledger) {
@@ -27,30 +40,15 @@ final class ExampleValues {
         this.facts = ledger.facts();
     }
 
-    /** Whether this name in a tag is a zone, and not known to be a member. */
-    boolean isExample(String name) {
+    /** Whether this name in a tag is a zone that somebody has typed in place of a member. */
+    boolean isZoneAsMember(String name) {
         if (!ZONE.test(name)) {
             return false;
         }
-        if (!confirmedMembers().isEmpty()) {
-            return !confirmedMembers().contains(name);
+        if (confirmed.isEmpty()) {
+            confirmed = Optional.of(findConfirmedNames());
         }
-        // Nothing is confirmed. Suspect exactly the page's tags, or a zone whose letter is a
-        // member in another tag.
-        String letter = name.substring(name.length() - 1);
-        return listing(name).stream().allMatch(this::isAsOnPage) || !listing(letter).isEmpty();
-    }
-
-    private List<Volume> listing(String member) {
-        return ledger.ownVolumes().stream()
-                .filter(volume -> lists(volume).stream().anyMatch(list -> list.contains(member)))
-                .toList();
-    }
-
-    private boolean isAsOnPage(Volume volume) {
-        return !volume.snapshot().isEmpty()
-                && ledger.typedTags().lacksLaterTags(volume)
-                && lists(volume).stream().allMatch(list -> list.size() == 1);
+        return confirmed.get().isEmpty() ? looksTyped(name) : !confirmed.get().contains(name);
     }
 
     /** The only member that the cluster spec has in the zone which the volume's tags name. */
@@ -60,88 +58,100 @@ final class ExampleValues {
         VolumeName.currentOrStashed(volume)
                 .filter(name -> name.etcd().equals(etcd))
                 .ifPresent(name -> typed.add(name.member()));
-        List<String> zones = typed.stream().filter(this::isExample).distinct().toList();
+        List<String> zones = typed.stream().filter(this::isZoneAsMember).distinct().toList();
         if (zones.size() != 1) {
             return Optional.empty();
         }
-        List<String> members =
-                facts.specified().getOrDefault(etcd, List.of()).stream()
-                        .map(MemberSpec::name)
-                        .filter(member -> runsIn(etcd, member, zones.get(0)))
-                        .toList();
-        return members.size() == 1 ? Optional.of(members.get(0)) : Optional.empty();
+        List<String> members = new ArrayList<>(facts.specifiedMembers(etcd));
+        if (members.size() > 1) {
+            members.removeIf(member -> !runsIn(etcd, member, zones.getFirst()));
+        }
+        return members.size() == 1 ? Optional.of(members.getFirst()) : Optional.empty();
     }
 
     /** If its group does not show the zone, the name does: kops uses the zone's last letter. */
     private boolean runsIn(String etcd, String member, String zone) {
-        Optional<String> ofGroup = ledger.zoneOfGroup(etcd, member);
-        boolean isOnlyMember = facts.specified().get(etcd).size() == 1;
-        return isOnlyMember || ofGroup.map(zone::equals).orElse(zone.endsWith(member));
+        return ledger.zoneOfGroup(etcd, member).map(zone::equals).orElse(zone.endsWith(member));
     }
 
-    /** The members that kops or etcd has named, as opposed to a person. */
-    private Set<String> confirmedMembers() {
-        if (confirmed.isEmpty()) {
-            Set<String> names = new HashSet<>();
-            facts.specified().values().forEach(all -> all.forEach(spec -> names.add(spec.name())));
-            ledger.ownVolumes().forEach(volume -> names.addAll(confirmedBy(volume)));
-            if (facts.specified().isEmpty()) {
-                onlyMemberOfKops().ifPresent(names::add);
-            }
-            for (Snapshot snapshot : ledger.clusters().records(ledger.cluster())) {
-                if (!isOfVolumeByHand(snapshot)) {
-                    SnapshotRecord.of(snapshot).members().ifPresent(names::addAll);
-                }
-            }
-            confirmed = Optional.of(names);
-        }
-        return confirmed.get();
+    /** Whether its volumes all follow kops' example, or another tag has the zone's letter. */
+    private boolean looksTyped(String zone) {
+        String letter = zone.substring(zone.length() - 1);
+        return volumesThatList(zone).stream().allMatch(this::followsExample)
+                || !volumesThatList(letter).isEmpty();
     }
 
-    /**
-     * The only member, if every volume looks as kops would create it for that one. Snapshots alone
-     * do not contradict this, because they may be of an earlier cluster with the same name.
-     */
-    private Optional<String> onlyMemberOfKops() {
-        List<String> named = new ArrayList<>();
-        for (Volume volume : ledger.volumes()) {
-            boolean mayBeReplaced = lists(volume).isEmpty() && !ledger.isHeldByNode(volume);
-            boolean isKnown = !confirmedBy(volume).isEmpty();
-            if (!ledger.typedTags().isByKops(volume) || mayBeReplaced || isKnown) {
-                return Optional.empty();
-            }
-            lists(volume).forEach(named::addAll);
-        }
-        boolean isOnlyMember = Set.copyOf(named).size() == 1 && ledger.nodes().runningGroups() <= 1;
-        return isOnlyMember ? Optional.of(named.get(0)) : Optional.empty();
+    private List<Volume> volumesThatList(String member) {
+        return ledger.ownVolumes().stream()
+                .filter(volume -> namesInTags(volume).contains(member))
+                .toList();
     }
 
-    /** Such a snapshot only repeats the tags that the volume was given. */
-    private boolean isOfVolumeByHand(Snapshot snapshot) {
-        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> !confirmsNames(source))
-                .isPresent();
+    /** The example restores a snapshot, sets only the old tags, and lists a single member. */
+    private boolean followsExample(Volume volume) {
+        return !volume.snapshot().isEmpty()
+                && ledger.typedTags().lacksLaterTags(volume)
+                && EtcdTag.listedOn(volume).stream().allMatch(tag -> tag.members().size() == 1);
     }
 
-    private Set<String> confirmedBy(Volume volume) {
+    /** The names in the cluster spec, on the volumes and on the snapshots that can be trusted. */
+    private Set<String> findConfirmedNames() {
         Set<String> names = new HashSet<>();
-        Optional.ofNullable(ledger.holdings().data(volume))
-                .ifPresent(data -> names.addAll(data.members()));
-        facts.recordOf(volume).flatMap(SnapshotRecord::members).ifPresent(names::addAll);
-        if (confirmsNames(volume)) {
-            lists(volume).forEach(names::addAll);
+        facts.specified().keySet().forEach(etcd -> names.addAll(facts.specifiedMembers(etcd)));
+        if (facts.specified().isEmpty()) {
+            memberOfSingleNodeCluster().ifPresent(names::add);
+        }
+        ledger.ownVolumes().forEach(volume -> names.addAll(namesConfirmedBy(volume)));
+        for (Snapshot snapshot : ledger.clusters().records(ledger.cluster())) {
+            // A snapshot only repeats the tags that its volume was given.
+            if (facts.volume(snapshot.source()).map(this::isTaggedByKops).orElse(true)) {
+                snapshot.record().members().ifPresent(names::addAll);
+            }
         }
         return names;
     }
 
-    /** An empty volume may have been created by hand too, with the page's value and all tags. */
-    private boolean confirmsNames(Volume volume) {
-        return ledger.typedTags().isByKops(volume)
-                && lists(volume).stream()
-                        .allMatch(list -> list.size() > 1 || !ZONE.test(list.get(0)));
+    /** The names in its data, on its source snapshot, and in its tags if kops wrote those. */
+    private Set<String> namesConfirmedBy(Volume volume) {
+        Set<String> names = new HashSet<>();
+        Optional.ofNullable(facts.contents().get(volume.id()))
+                .ifPresent(data -> names.addAll(data.members()));
+        facts.recordOf(volume).flatMap(SnapshotRecord::members).ifPresent(names::addAll);
+        if (isTaggedByKops(volume)) {
+            names.addAll(namesInTags(volume));
+        }
+        return names;
     }
 
-    private static List<List<String>> lists(Volume volume) {
-        return EtcdTag.listedOn(volume).stream().map(EtcdTag::members).toList();
+    /** An empty volume may have been created by hand too, with the example and all other tags. */
+    private boolean isTaggedByKops(Volume volume) {
+        boolean hasExample =
+                EtcdTag.listedOn(volume).stream()
+                        .anyMatch(tag -> tag.members().size() == 1 && ZONE.test(tag.member()));
+        return ledger.typedTags().isByKops(volume) && !hasExample;
+    }
+
+    /**
+     * A single member that is named after its zone has the same tag as the example. It is confirmed
+     * if every volume looks as kops would create it for that member. Snapshots alone do not
+     * contradict this, because they may be of an earlier cluster with the same name.
+     */
+    private Optional<String> memberOfSingleNodeCluster() {
+        Set<String> names = new HashSet<>();
+        for (Volume volume : ledger.volumes()) {
+            boolean mayBeReplaced = namesInTags(volume).isEmpty() && !ledger.isHeldByNode(volume);
+            boolean confirmsNames = !namesConfirmedBy(volume).isEmpty();
+            if (!ledger.typedTags().isByKops(volume) || mayBeReplaced || confirmsNames) {
+                return Optional.empty();
+            }
+            names.addAll(namesInTags(volume));
+        }
+        boolean isSingle = names.size() == 1 && ledger.nodes().runningGroups() <= 1;
+        return isSingle ? names.stream().findFirst() : Optional.empty();
+    }
+
+    /** Every member that the volume's etcd tags list. */
+    private static List<String> namesInTags(Volume volume) {
+        return EtcdTag.listedOn(volume).stream().flatMap(tag -> tag.members().stream()).toList();
     }
 }

@@ -7,11 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
 import cluster.EtcdCluster.Anew;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Reason.Code;
-import cluster.Problem.Severity;
+import report.Problem;
+import tags.Characters;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason.Code;
+import report.Problem.Severity;
+import tags.Reason;
 
 /** Turns a judgement into problems: each reason once, with the tag that its readers look for and with what to do. */
 public final class Findings {
@@ -42,7 +52,7 @@ public final class Findings {
             startOrder(etcd);
             madeAnew(etcd);
             problems.addAll(NewerData.of(etcd, judged, facts));
-            problems.addAll(VolumeHealth.degraded(etcd, facts));
+            problems.addAll(degraded(etcd, facts));
             oddities(etcd);
         }
         List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
@@ -203,12 +213,23 @@ public final class Findings {
                 + " --tags Key=" + OwnTags.MAYBE_EMPTY;
     }
 
+    /** A warning for each volume that EC2 reports as degraded. */
+    public static List<Problem> degraded(EtcdCluster etcd, Facts facts) {
+        String summary =
+                "EC2 reports the status warning for this volume of %s: its I/O is degraded."
+                        .formatted(etcd.etcd());
+        return etcd.volumes().stream()
+                .filter(volume -> facts.signsOf(volume.id()).contains(VolumeHealth.DEGRADED))
+                .map(volume -> Problem.warning(ProblemCode.VOLUME_DEGRADED, volume.id(), summary))
+                .toList();
+    }
+
     private void oddities(EtcdCluster etcd) {
         if (!etcd.membersExpected().isEmpty() && etcd.membersExpected().size() % 2 == 0) {
             problems.add(Problem.warning(ProblemCode.EVEN_MEMBERS, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
                     + ": " + etcd.membersExpected().size() + " members; kops requires an odd number"));
         }
-        if (!QuorumJudgement.KNOWN_ETCDS.contains(etcd.etcd())) {
+        if (!EtcdTag.KNOWN_ETCDS.contains(etcd.etcd())) {
             problems.add(Problem.warning(ProblemCode.UNKNOWN_ETCD, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
                     + ": kops does not support this etcd cluster name"));
         }

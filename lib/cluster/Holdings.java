@@ -1,6 +1,13 @@
 package cluster;
 
-import cluster.EtcdCluster.Claim;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -144,7 +151,7 @@ public final class Holdings {
         if (of(volume) != Standing.BLANK && !volume.isInError()) {
             return of(volume) == Standing.OUTDATED && !isStillListed(volume);
         }
-        if (OwnTags.isMadeEmpty(volume) && !volume.isInError()) {
+        if (volume.isMadeEmpty() && !volume.isInError()) {
             return false; // A quorum is about to fill it.
         }
         Membership member = Trace.of(volume).of();
@@ -256,6 +263,35 @@ public final class Holdings {
         return others.isEmpty() && voters > members.size() / 2;
     }
 
+    /** The restored volumes whose data lists fewer members than later data does. */
+    Optional<OldCopies> oldCopies(String etcd) {
+        List<Volume> read = new ArrayList<>(withData(etcd));
+        read.removeIf(volume -> Trace.of(volume).hasStashedTags() && !volume.isTaggedFor(etcd));
+        List<Content> all = read.stream().map(this::data).toList();
+        for (Content newest : all) {
+            List<Volume> copies = new ArrayList<>(read);
+            copies.removeIf(volume -> !isOldCopy(volume, newest));
+            if (!copies.isEmpty() && all.stream().noneMatch(newest::isContinuedBy)) {
+                List<String> ids = copies.stream().map(Volume::id).sorted().toList();
+                List<String> members = data(copies.get(0)).members();
+                return Optional.of(new OldCopies(ids, members, newest.members()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isOldCopy(Volume volume, Content later) {
+        Content own = data(volume);
+        boolean hasGrown =
+                !own.members().isEmpty()
+                        && later.members().containsAll(own.members())
+                        && later.members().size() > own.members().size();
+        // An earlier reading says nothing about a volume that a node may have updated since.
+        boolean isUnused = !ledger.isHeldByNode(volume) && !facts.wasOnNode(volume);
+        boolean isBehind = isUnused ? own.isContinuedBy(later) : own.isBehind(later);
+        return !volume.snapshot().isEmpty() && hasGrown && isBehind;
+    }
+
     /** Whether nodes hold a quorum of tagged volumes, of which none is outdated. */
     public boolean hasFormed(String etcd) {
         Predicate<Volume> votes = v -> EtcdTag.isOn(v) && of(v) != Standing.OUTDATED;
@@ -283,24 +319,6 @@ public final class Holdings {
             }
         }
         return stale;
-    }
-
-    /** Whether all were just read, and too few of them are behind to elect a leader. */
-    static boolean doesEveryQuorumHaveAll(Facts facts, EtcdCluster etcd) {
-        List<Content> logs = new ArrayList<>();
-        for (Claim claim : etcd.claimsOfMembers()) {
-            Volume voter = claim.volume();
-            if (claim.has(Reason.Code.VOLUME_UNUSABLE)) {
-                continue;
-            }
-            Content log = facts.contents().get(voter.id());
-            if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
-                return false;
-            }
-            logs.add(log);
-        }
-        Predicate<Content> isBehind = log -> logs.stream().anyMatch(its -> its.isNewerThan(log));
-        return logs.stream().filter(isBehind).count() < etcd.quorum();
     }
 
     /** Whether nodes hold a quorum by the data, and would not without these volumes. */

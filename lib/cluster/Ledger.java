@@ -1,6 +1,19 @@
 package cluster;
 
-import cluster.Reason.Code;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
+import tags.Characters;
+import tags.EtcdTag;
+import tags.Generation;
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reader;
+import tags.Reason;
+import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -267,7 +280,7 @@ public final class Ledger {
             if (other.id().equals(volume.id()) || !isMistagged(other, member)) {
                 continue;
             }
-            if (OwnTags.isMadeEmpty(volume) && other.isFree()) {
+            if (volume.isMadeEmpty() && other.isFree()) {
                 continue; // The empty volume replaces the other one, which can no longer rejoin.
             }
             if (!mayHaveData(volume) || holdings().isOlderCopy(volume, other)) {
@@ -445,7 +458,7 @@ public final class Ledger {
         List<String> lacking = new ArrayList<>(members(etcd).names());
         for (Volume volume : tagged(etcd)) {
             boolean mayBeReplacement =
-                    volume.zone().equals(untagged.zone()) && !OwnTags.isMadeEmpty(volume);
+                    volume.zone().equals(untagged.zone()) && !volume.isMadeEmpty();
             boolean mayBeUseless =
                     mayBeReplacement && mayBeBlank(volume, untagged)
                             || mayBeOutdated(volume, untagged);

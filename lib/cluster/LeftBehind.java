@@ -1,5 +1,15 @@
 package cluster;
 
+import account.Instance;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import report.Problem;
+
+import tags.OwnTags;
+import tags.ProblemCode;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,5 +1,11 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import tags.EtcdTag;
+
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

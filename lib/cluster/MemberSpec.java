@@ -1,5 +1,7 @@
 package cluster;
 
+import account.VolumeSettings;
+
 import java.util.Optional;
 
 /**

@@ -1,5 +1,13 @@
 package cluster;
 
+import account.Instance;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Membership;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +49,7 @@ final class MemberZones {
                 String member = Ledger.claimedMember(volume, etcd);
                 boolean isHeld = ledger.isHeldByNode(volume);
                 boolean isMixed = isHeld && isBesideAnother(volume, member);
-                boolean isWhereNodeIs = isHeld || OwnTags.isMadeEmpty(volume);
+                boolean isWhereNodeIs = isHeld || volume.isMadeEmpty();
                 sightings.add(new Sighting(member, volume, isWhereNodeIs, isMixed));
             }
         }
@@ -71,7 +79,7 @@ final class MemberZones {
         boolean isMisnamed = volume.isTaggedFor(etcd) && !namesMember;
         String member = isMisnamed ? ledger.memberOf(volume, etcd).orElse(claimed) : claimed;
         boolean isUnidentified = member.equals(claimed) && ledger.typedTags().namesNoMember(volume);
-        if (isUnidentified && !ledger.exampleValues().isExample(claimed)) {
+        if (isUnidentified && !ledger.exampleValues().isZoneAsMember(claimed)) {
             return false; // Only a member has a zone.
         }
         Set<String> ofNode = ledger.zonesOfNode(etcd, member);

@@ -1,5 +1,7 @@
 package cluster;
 
+import tags.ProblemCode;
+
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,17 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Members.Known;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reader;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,7 +62,7 @@ final class MembershipResolver {
     Members members() {
         Members members = fromTagsAndData();
         Optional<OldCopies> old =
-                OldCopies.find(ledger, etcd).filter(copies -> mayPrevail(copies, members));
+                ledger.holdings().oldCopies(etcd).filter(copies -> mayPrevail(copies, members));
         if (old.isPresent()) {
             List<List<String>> possible = List.of(old.get().members(), old.get().laterMembers());
             return new Members(Known.UNDECIDED, named(), "", possible, old);
@@ -245,12 +256,13 @@ final class MembershipResolver {
      */
     private boolean isMistyped(Volume volume, EtcdTag tag) {
         Optional<VolumeName> name = nameOf(volume).filter(n -> n.isOf(tag.etcd(), cluster));
-        return tag.members().stream().anyMatch(ledger.exampleValues()::isExample)
+        return tag.members().stream().anyMatch(ledger.exampleValues()::isZoneAsMember)
                 || name.filter(n -> !tag.members().contains(n.member())).isPresent();
     }
 
     private Optional<VolumeName> nameOf(Volume volume) {
-        return VolumeName.of(volume).filter(n -> !ledger.exampleValues().isExample(n.member()));
+        return VolumeName.of(volume)
+                .filter(n -> !ledger.exampleValues().isZoneAsMember(n.member()));
     }
 
     private List<ListedVolume> listedInAllEtcds() {
@@ -529,7 +541,7 @@ final class MembershipResolver {
         for (Volume volume : ledger.volumes()) {
             EtcdTag.listedOn(volume).forEach(tag -> named.addAll(tag.members()));
         }
-        named.removeIf(ledger.exampleValues()::isExample);
+        named.removeIf(ledger.exampleValues()::isZoneAsMember);
         return named;
     }
 }

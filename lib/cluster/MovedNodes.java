@@ -1,5 +1,9 @@
 package cluster;
 
+import account.Volume;
+
+import tags.Membership;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,19 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
+
+import report.Problem;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +74,7 @@ public final class NewerData {
         facts.volume(warning.resource()).ifPresent(volume -> times.add(volume.createdAt()));
         Optional.ofNullable(facts.snapshots().get(warning.resource()))
                 .ifPresent(snapshot -> times.add(snapshot.startAt()));
-        return VolumeUse.wasQuorumOnNodesAfter(facts, etcd, Collections.max(times));
+        return wasQuorumOnNodesAfter(Collections.max(times));
     }
 
     /**
@@ -92,7 +104,7 @@ public final class NewerData {
         if (isUnusedClone(volume) && facts.sourceOf(volume).equals(Optional.of(source))) {
             return true;
         }
-        return SnapshotSource.isOfMember(snapshot, etcd, claim.member(), facts)
+        return etcd.isOfMember(snapshot, claim.member(), facts)
                 && snapshot.startAt().isAfter(volume.createdAt())
                 && !facts.isSavedAfter(volume.id(), snapshot.startAt());
     }
@@ -141,12 +153,20 @@ public final class NewerData {
         warnings.add(Problem.warning(ProblemCode.NEWEST_SET, id, summary, hint));
         for (Volume volume : facts.volumes()) {
             boolean isRestored = volume.snapshot().equals(unused.snapshot().id());
-            boolean namesCluster = Clusters.evidence(volume).contains(etcd.cluster());
+            boolean namesCluster = ClusterTags.evidence(volume).contains(etcd.cluster());
             if (isRestored && volume.isFree() && !namesCluster) {
                 String because = "the volume is restored, but not tagged for this cluster";
                 warn(volume.id(), because, unused.newestUsed());
             }
         }
+    }
+
+    /** Whether nodes had a quorum of the members' volumes attached after this time. */
+    private boolean wasQuorumOnNodesAfter(Instant time) {
+        return etcd.quorum()
+                <= etcd.volumes().stream()
+                        .filter(v -> VolumeUse.wasOnNodeAfter(facts, v, time))
+                        .count();
     }
 
     /** After a week of new writes, going back to the snapshot would lose more than it has. */
@@ -155,9 +175,9 @@ public final class NewerData {
         boolean isRestored = unused.newestUsed().volume().createdAt().equals(since);
         boolean hasRun =
                 isRestored
-                        ? VolumeUse.hasQuorumRun(
-                                Ledger.of(facts, etcd.cluster()), etcd.etcd(), etcd.volumes())
-                        : VolumeUse.wasQuorumOnNodesAfter(facts, etcd, since);
+                        ? new StrippedVolumes(Ledger.of(facts, etcd.cluster()))
+                                .hasQuorumRun(etcd.etcd(), etcd.volumes())
+                        : wasQuorumOnNodesAfter(since);
         return hasRun && VolumeUse.hasSettled(facts, since);
     }
 

@@ -1,5 +1,7 @@
 package cluster;
 
+import tags.Reason;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

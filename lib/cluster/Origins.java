@@ -1,5 +1,9 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

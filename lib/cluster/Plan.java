@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import account.Volume;
+
 /** What a command would do to AWS, call by call, in the order in which it is done. */
 public record Plan(List<PlannedChange> changes) {
     public Plan {

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import account.Volume;
+
 /**
  * One API call that would change something in AWS, decided before the first is made.
  *

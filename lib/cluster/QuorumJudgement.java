@@ -1,5 +1,14 @@
 package cluster;
 
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.Membership;
+import tags.OwnTags;
+import tags.ValueForms;
+import tags.VolumeName;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,14 +26,6 @@ import java.util.function.Function;
  * "Quorum of volumes" is not "healthy etcd": see {@link #CANNOT_PROVE}.
  */
 public final class QuorumJudgement {
-    /**
-     * The etcd clusters that kops allows (pkg/apis/kops/validation). Any other suffix is judged
-     * too, with a warning.
-     */
-    public static final List<String> KNOWN_ETCDS = List.of("main", "events", "cilium", "leases");
-
-    /** Every kops cluster has these. */
-    public static final List<String> REQUIRED_ETCDS = List.of("main", "events");
 
     /**
      * What the EC2 API cannot show, and where to look instead. The first three are settled where
@@ -132,8 +133,8 @@ public final class QuorumJudgement {
     public static <T> Comparator<T> byEtcd(Function<T, String> etcd) {
         Comparator<T> known =
                 Comparator.comparing(t -> {
-                    int place = KNOWN_ETCDS.indexOf(etcd.apply(t));
-                    return place < 0 ? KNOWN_ETCDS.size() : place;
+                    int place = EtcdTag.KNOWN_ETCDS.indexOf(etcd.apply(t));
+                    return place < 0 ? EtcdTag.KNOWN_ETCDS.size() : place;
                 });
         return known.thenComparing(etcd);
     }
@@ -155,10 +156,11 @@ public final class QuorumJudgement {
         etcds.addAll(clusters().recordedEtcds(cluster));
         for (Volume volume : ledger.ownVolumes()) {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
-            named.filter(KNOWN_ETCDS::contains).ifPresent(etcds::add);
+            named.filter(EtcdTag.KNOWN_ETCDS::contains).ifPresent(etcds::add);
             for (String key : volume.tags().keySet()) {
                 String live = OwnTags.isParkedEtcdKey(key) ? OwnTags.unpark(key) : key;
-                if (EtcdTag.isKey(live) && !isMistyped(volume, EtcdTag.etcdOfKey(live))) {
+                if (EtcdTag.isKey(live)
+                        && !Membership.isMistyped(volume, EtcdTag.etcdOfKey(live))) {
                     etcds.add(EtcdTag.etcdOfKey(live));
                 }
             }
@@ -168,13 +170,5 @@ public final class QuorumJudgement {
             etcds.add("events"); // kops makes events beside main
         }
         return etcds;
-    }
-
-    /**
-     * `k8s.io/etcd/mian` on the volume named a.etcd-main.CLUSTER is a slip, no fifth etcd cluster.
-     */
-    public static boolean isMistyped(Volume volume, String etcd) {
-        Optional<String> named = VolumeName.currentOrStashed(volume).map(VolumeName::etcd);
-        return !KNOWN_ETCDS.contains(etcd) && named.isPresent() && !named.get().equals(etcd);
     }
 }

@@ -1,5 +1,14 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.VolumeName;
+
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,13 @@
 package cluster;
 
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.OwnTags;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +31,7 @@ record Removals(Ledger ledger, String etcd) {
         if (ledger.holdings().isRemoved(volume)) {
             return true;
         }
-        if (ledger.exampleValues().isExample(member)) {
+        if (ledger.exampleValues().isZoneAsMember(member)) {
             return false;
         }
         if (ledger.typedTags().isByKops(volume) && EtcdTag.listed(volume, etcd).isPresent()) {

@@ -1,5 +1,7 @@
 package cluster;
 
+import account.SnapshotRecord;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,16 @@
 package cluster;
 
+import account.Snapshot;
+import account.Trace;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.VolumeName;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +58,7 @@ public final class Restores {
     private boolean isOfCluster(Volume volume) {
         return volume.hasTag(OwnTags.CLUSTER, cluster)
                 || volume.tag(OwnTags.parked(LiveTags.clusterKey(cluster))).isPresent()
-                || Clusters.evidence(volume).contains(cluster);
+                || ClusterTags.evidence(volume).contains(cluster);
     }
 
     /** One trace for each existing volume of the cluster, sorted by volume id. */
@@ -57,11 +68,6 @@ public final class Restores {
 
     public List<Trace> traces(String etcd) {
         return traces.stream().filter(trace -> trace.of().etcd().equals(etcd)).toList();
-    }
-
-    /** The name without its number: {@code night-1} for {@code night-1.1}. */
-    public static String source(String restore) {
-        return restore.substring(0, Math.max(0, restore.lastIndexOf('.')));
     }
 
     /** Every restore that can be rolled back. */
@@ -141,7 +147,7 @@ public final class Restores {
         }
         // Either kops has deleted our tags from the new volumes, or those volumes were lost too.
         // A second loss needs a new restore.
-        return hasRetired(restore) && hasTaggedVolumeFrom(source(restore));
+        return hasRetired(restore) && hasTaggedVolumeFrom(OwnTags.sourceOf(restore));
     }
 
     private boolean hasRetired(String restore) {
@@ -154,7 +160,7 @@ public final class Restores {
             // A volume that the restore is about to adopt may have a mistyped value.
             boolean isTagged =
                     volume.tag(LiveTags.KUBERNETES_CLUSTER).isPresent()
-                            && Clusters.evidence(volume).contains(cluster);
+                            && ClusterTags.evidence(volume).contains(cluster);
             if (isFrom(source, volume) && isTagged) {
                 return true;
             }
@@ -193,7 +199,8 @@ public final class Restores {
         List<Trace> created = new ArrayList<>();
         for (Trace trace : traces) {
             boolean isOfEtcd = etcds.isEmpty() || etcds.contains(trace.of().etcd());
-            boolean isInferred = isLast && isOfEtcd && isUnattributedFrom(source(restore), trace);
+            boolean isInferred =
+                    isLast && isOfEtcd && isUnattributedFrom(OwnTags.sourceOf(restore), trace);
             if (isInferred || trace.isCreatedBy(restore)) {
                 created.add(trace);
             }
@@ -264,8 +271,8 @@ public final class Restores {
 
     /** Whether no later restore has used the same source. */
     private boolean isLast(String restore) {
-        List<String> all = restoresFrom(source(restore));
-        String last = next(source(restore));
+        List<String> all = restoresFrom(OwnTags.sourceOf(restore));
+        String last = next(OwnTags.sourceOf(restore));
         for (String each : all) {
             last = isResumable(each) ? each : last;
         }
@@ -284,7 +291,8 @@ public final class Restores {
         for (Trace trace : traces) {
             if (trace.isCreatedBy(restore) && trace.isRolledBack()) {
                 rolledBack.add(trace.of());
-            } else if (trace.hasDiscoveryTag() && isUnattributedFrom(source(restore), trace)) {
+            } else if (trace.hasDiscoveryTag()
+                    && isUnattributedFrom(OwnTags.sourceOf(restore), trace)) {
                 tagged.add(trace.of());
             }
         }

@@ -1,5 +1,8 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.BlankSuspects.Suspicion;
 
 import java.time.Duration;
@@ -127,7 +130,7 @@ record Resync(Origins origins, BlankSuspects blanks, int quorum) {
     /** Whether a restore created the empty volume for the node that has it now. */
     private static boolean isOnItsFirstNode(Origin origin) {
         Instant soonAfter = origin.createdAt().plus(BlankSuspects.ONE_RUN);
-        return OwnTags.isMadeEmpty(origin.volume()) && origin.volume().isAttachedSince(soonAfter);
+        return origin.volume().isMadeEmpty() && origin.volume().isAttachedSince(soonAfter);
     }
 
     /** A node looks for its volume once a minute (pkg/volumes/boot.go). */

@@ -1,8 +1,12 @@
 package cluster;
 
+import account.Volume;
+
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.Reason.Code;
+
+import tags.Membership;
+import tags.Reason.Code;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,5 +1,11 @@
 package cluster;
 
+import account.MemberSnapshot;
+import account.Snapshot;
+import account.SnapshotRecord;
+
+import tags.OwnTags;
+
 import java.time.Instant;
 import java.util.AbstractMap;
 import java.util.ArrayList;

@@ -1,5 +1,16 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.VolumeName;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,14 +43,13 @@ public final class SnapshotSource {
      * Uses the snapshot's tags, or otherwise those of its volume, which EC2 still lists in the
      * state error.
      */
-    static boolean isOfMember(Snapshot snapshot, EtcdCluster etcd, String name, Facts facts) {
-        Membership member = new Membership(etcd.etcd(), name);
+    static boolean isOfMember(Snapshot snapshot, String cluster, Membership member, Facts facts) {
         SnapshotRecord record = SnapshotRecord.of(snapshot);
-        if (record.cluster().equals(Optional.of(etcd.cluster()))) {
+        if (record.cluster().equals(Optional.of(cluster))) {
             return record.membership().equals(Optional.of(member));
         }
         return facts.volume(SnapshotRecord.sourceVolume(snapshot))
-                .filter(source -> Clusters.evidence(source).contains(etcd.cluster()))
+                .filter(source -> ClusterTags.evidence(source).contains(cluster))
                 .filter(source -> Trace.of(source).of().equals(member))
                 .isPresent();
     }

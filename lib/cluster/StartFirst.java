@@ -1,12 +1,19 @@
 package cluster;
 
+import account.Trace;
+import account.Volume;
+
+import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
+
+import tags.Reason;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Which members must have a leader before any other starts, once volumes came from snapshots. As
@@ -27,7 +34,7 @@ record StartFirst(Facts facts, EtcdCluster etcd) {
     /** A quorum, sorted by name. Empty where any order is safe, or when too few have data. */
     List<String> members() {
         Optional<Instant> newest = newestSnapshot();
-        if (newest.isEmpty() || Holdings.doesEveryQuorumHaveAll(facts, etcd)) {
+        if (newest.isEmpty() || doesEveryQuorumHaveAll()) {
             return List.of();
         }
         List<String> running = etcd.running(facts).stream().map(Member::name).toList();
@@ -51,6 +58,24 @@ record StartFirst(Facts facts, EtcdCluster etcd) {
                         ? runningFirst.thenComparing(NEWEST_DATA_FIRST)
                         : NEWEST_DATA_FIRST);
         return starts.subList(0, etcd.quorum()).stream().map(Start::member).sorted().toList();
+    }
+
+    /** Whether all were just read, and too few of them are behind to elect a leader. */
+    private boolean doesEveryQuorumHaveAll() {
+        List<Content> logs = new ArrayList<>();
+        for (Claim claim : etcd.claimsOfMembers()) {
+            Volume voter = claim.volume();
+            if (claim.has(Reason.Code.VOLUME_UNUSABLE)) {
+                continue;
+            }
+            Content log = facts.contents().get(voter.id());
+            if (!facts.isKnown(voter, Content.Kind.SOUND) || log.index() == 0 || !log.isCurrent()) {
+                return false;
+            }
+            logs.add(log);
+        }
+        Predicate<Content> isBehind = log -> logs.stream().anyMatch(its -> its.isNewerThan(log));
+        return logs.stream().filter(isBehind).count() < etcd.quorum();
     }
 
     private Optional<Instant> newestSnapshot() {

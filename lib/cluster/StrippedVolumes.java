@@ -1,5 +1,11 @@
 package cluster;
 
+import account.Trace;
+import account.Volume;
+
+import tags.LiveTags;
+
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,12 +57,36 @@ public record StrippedVolumes(Ledger ledger) {
                 ledger.tagged(etcd).stream()
                         .filter(volume -> isRestoredSince(volume, replacement.get()))
                         .toList();
-        return VolumeUse.hasQuorumRun(ledger, etcd, restored);
+        return hasQuorumRun(etcd, restored);
     }
 
     /** A volume that is older than the replacement's data has survived. */
     private boolean isRestoredSince(Volume volume, Volume replacement) {
         return !volume.snapshot().isEmpty()
                 && volume.createdAt().isAfter(ledger.facts().beganWith(replacement).orElseThrow());
+    }
+
+    /** Whether a quorum of the etcd cluster has run on these restored volumes. */
+    boolean hasQuorumRun(String etcd, List<Volume> restored) {
+        Facts facts = ledger.facts();
+        List<Volume> used = new ArrayList<>(restored);
+        used.removeIf(ledger.typedTags()::cannotStart);
+        used.removeIf(v ->
+                !VolumeUse.hasRun(facts, v)
+                        && !(VolumeUse.hasSettled(facts, v) && isInPlace(etcd, v)));
+        return used.size() > ledger.members(etcd).names().size() / 2;
+    }
+
+    /** Whether a node would mount the restored volume, as it did the one that this replaces. */
+    private boolean isInPlace(String etcd, Volume restored) {
+        Volume old =
+                ledger.facts().sourceOf(restored).flatMap(ledger.facts()::volume).orElse(restored);
+        boolean hasItsTags =
+                old.tags().keySet().stream()
+                        .filter(LiveTags::isLive)
+                        .allMatch(restored.tags()::containsKey);
+        return hasItsTags
+                && old.zone().equals(restored.zone())
+                && ledger.isFoundByNodes(restored, etcd);
     }
 }

@@ -1,5 +1,12 @@
 package cluster;
 
+import account.Trace;
+import account.Volume;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.Membership;
+
 import java.util.List;
 
 /** Whether kops or a person has tagged a volume, and whether a member can have run on it. */
@@ -23,7 +30,7 @@ public record TypedTags(Ledger ledger) {
      */
     boolean namesNoMember(Volume volume) {
         Membership tagged = Trace.of(volume).of();
-        if (ledger.exampleValues().isExample(tagged.member())) {
+        if (ledger.exampleValues().isZoneAsMember(tagged.member())) {
             return true;
         }
         if (isByKops(volume) || !volume.isTaggedFor(tagged.etcd())) {
@@ -40,9 +47,9 @@ public record TypedTags(Ledger ledger) {
     boolean cannotStart(Volume volume) {
         return !volume.snapshot().isEmpty()
                 && EtcdTag.etcdsOn(volume).stream()
-                        .filter(etcd -> !QuorumJudgement.isMistyped(volume, etcd))
+                        .filter(etcd -> !Membership.isMistyped(volume, etcd))
                         .map(etcd -> Ledger.claimedMember(volume, etcd))
-                        .anyMatch(ledger.exampleValues()::isExample);
+                        .anyMatch(ledger.exampleValues()::isZoneAsMember);
     }
 
     /** Whether it was created by hand, with tags under which no node can have run a member. */

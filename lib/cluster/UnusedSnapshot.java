@@ -1,7 +1,15 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster.Claim;
-import cluster.Reason.Code;
+
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reason.Code;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -85,8 +93,7 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
         boolean isOfEtcd =
                 usable.stream().anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts))
                         || etcd.membersExpected().stream()
-                                .anyMatch(name ->
-                                        SnapshotSource.isOfMember(snapshot, etcd, name, facts));
+                                .anyMatch(name -> etcd.isOfMember(snapshot, name, facts));
         return isOfEtcd && facts.isGone(SnapshotRecord.sourceVolume(snapshot));
     }
 
@@ -129,7 +136,7 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                 ofLost.stream()
                         .filter(other -> isOfSameRun(other, last))
                         .filter(other -> !isRestoredFromSource(claim, other, facts))
-                        .anyMatch(s -> SnapshotSource.isOfMember(s, etcd, claim.member(), facts));
+                        .anyMatch(s -> etcd.isOfMember(s, claim.member(), facts));
         return hadOtherVolume
                 && !volume.isAttachedSince(last.startAt())
                 && facts.snapshotsOf(volume.id()).stream()

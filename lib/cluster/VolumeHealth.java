@@ -1,7 +1,10 @@
 package cluster;
 
+import account.Volume;
+
+import tags.Reason;
+
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -57,17 +60,6 @@ public enum VolumeHealth {
     /** Whether its tags may be removed although a running node holds it. */
     public static boolean isOutOfUse(Volume volume, Facts facts) {
         return volume.isInError() || of(volume, facts).fails() && volume.isDetaching();
-    }
-
-    /** A warning for each volume that EC2 reports as degraded. */
-    public static List<Problem> degraded(EtcdCluster etcd, Facts facts) {
-        String summary =
-                "EC2 reports the status warning for this volume of %s: its I/O is degraded."
-                        .formatted(etcd.etcd());
-        return etcd.volumes().stream()
-                .filter(volume -> facts.signsOf(volume.id()).contains(DEGRADED))
-                .map(volume -> Problem.warning(ProblemCode.VOLUME_DEGRADED, volume.id(), summary))
-                .toList();
     }
 
     /** How it fails, as a sentence without the full stop. Empty if it does not. */

@@ -1,5 +1,7 @@
 package cluster;
 
+import account.Volume;
+
 import java.util.AbstractList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,19 @@
 package cluster;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.EtcdCluster.Claim;
 import cluster.Members.Known;
-import cluster.Reason.Code;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.Reader;
+import tags.Reason;
+import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -119,7 +130,7 @@ final class VolumeReasons {
         Optional<Instance> holder = facts.holderOf(volume);
         boolean isAttached = volume.attachedTo().isPresent();
         boolean isForeign =
-                isAttached && holder.filter(i -> Clusters.isNodeOf(cluster, i)).isEmpty();
+                isAttached && holder.filter(i -> ClusterTags.isNodeOf(cluster, i)).isEmpty();
         boolean isOnStopped = !isForeign && holder.filter(i -> !i.isRunning()).isPresent();
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;

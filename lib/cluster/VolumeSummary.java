@@ -1,5 +1,7 @@
 package cluster;
 
+import account.Volume;
+
 import java.util.List;
 import java.util.Optional;
 

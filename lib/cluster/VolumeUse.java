@@ -1,7 +1,13 @@
 package cluster;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -43,41 +49,12 @@ public final class VolumeUse {
                 && (early.isEmpty() || early.stream().anyMatch(s -> showsData(s, volume)));
     }
 
-    /** Whether a quorum of the etcd cluster has run on these restored volumes. */
-    static boolean hasQuorumRun(Ledger ledger, String etcd, List<Volume> restored) {
-        Facts facts = ledger.facts();
-        List<Volume> used = new ArrayList<>(restored);
-        used.removeIf(ledger.typedTags()::cannotStart);
-        used.removeIf(
-                v -> !hasRun(facts, v) && !(hasSettled(facts, v) && isInPlace(ledger, etcd, v)));
-        return used.size() > ledger.members(etcd).names().size() / 2;
-    }
-
-    /** Whether a node would mount the restored volume, as it did the one that this replaces. */
-    private static boolean isInPlace(Ledger ledger, String etcd, Volume restored) {
-        Volume old =
-                ledger.facts().sourceOf(restored).flatMap(ledger.facts()::volume).orElse(restored);
-        boolean hasItsTags =
-                old.tags().keySet().stream()
-                        .filter(LiveTags::isLive)
-                        .allMatch(restored.tags()::containsKey);
-        return hasItsTags
-                && old.zone().equals(restored.zone())
-                && ledger.isFoundByNodes(restored, etcd);
-    }
-
-    /** Whether nodes had a quorum of the members' volumes attached after this time. */
-    static boolean wasQuorumOnNodesAfter(Facts facts, EtcdCluster etcd, Instant time) {
-        return etcd.quorum()
-                <= etcd.volumes().stream().filter(v -> wasOnNodeAfter(facts, v, time)).count();
-    }
-
     /** Other tools' snapshots do not show this, because they do not record the attachment. */
-    private static boolean wasOnNodeAfter(Facts facts, Volume volume, Instant time) {
+    static boolean wasOnNodeAfter(Facts facts, Volume volume, Instant time) {
         boolean isAttachedSince = volume.attachedAt().filter(time::isBefore).isPresent();
         boolean isOnNode =
                 facts.holderOf(volume)
-                        .filter(node -> Clusters.hasRole(node.tags()))
+                        .filter(node -> ClusterTags.hasRole(node.tags()))
                         .filter(node -> node.isRunning() || isAttachedSince)
                         .isPresent();
         return isOnNode

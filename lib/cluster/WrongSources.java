@@ -1,5 +1,10 @@
 package cluster;
 
+import account.SnapshotRecord;
+import account.Volume;
+
+import tags.Membership;
+
 import java.util.Optional;
 
 /**

@@ -5,8 +5,9 @@ import aws.PermanentRefusal;
 
 import cluster.CommandWords;
 
+import output.Launcher;
+
 import report.Foreseen;
-import report.Launcher;
 import report.Outcome;
 import report.Report;
 

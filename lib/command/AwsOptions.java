@@ -14,7 +14,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.CommandWords;
-import cluster.Generation;
+import tags.Generation;
 import java.util.function.Consumer;
 
 /** The options that say where AWS is, as whom it is asked, and which readers must be satisfied. */

@@ -5,9 +5,9 @@ import aws.Connection;
 import ec2.ClusterSearch;
 import ec2.Ec2Queries;
 
-import process.Stop;
+import output.Console;
 
-import report.Console;
+import process.Stop;
 
 import java.util.Optional;
 import java.util.function.Consumer;

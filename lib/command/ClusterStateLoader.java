@@ -1,5 +1,8 @@
 package command;
 
+import account.Snapshot;
+import account.Volume;
+
 import aws.AwsFailure;
 import aws.Connection;
 import aws.KeyStates;
@@ -8,26 +11,26 @@ import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
+import cluster.IgnoredValues;
 import cluster.LeftBehind;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.ValueForms;
-import cluster.Volume;
 import cluster.VolumeHealth;
 
 import command.Context.Scope;
 
 import ec2.ClusterSearch;
 
+import output.EtcdReport;
+
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
+import report.Problem;
+import report.Problem.Severity;
 
 import store.StateStoreReader;
 import store.StoreContents;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +51,7 @@ import java.util.function.Supplier;
  * facts stay unknown.
  */
 public record ClusterStateLoader(
-        Scope scope, AwsSession session, CommandLines commands, Report report) {
+        Scope scope, AwsSession session, CommandLines commands, EtcdReport report) {
     /** EC2 rejects requests with more skew, so a later snapshot means the local clock is wrong. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
@@ -64,7 +67,7 @@ public record ClusterStateLoader(
     }
 
     /** A loader for a check whose findings do not belong in the command's report. */
-    public ClusterStateLoader reportingTo(Report other) {
+    public ClusterStateLoader reportingTo(EtcdReport other) {
         return new ClusterStateLoader(scope, session, commands, other);
     }
 
@@ -265,7 +268,7 @@ public record ClusterStateLoader(
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts())
                 .forEach(finding -> report.add(inThisRegion(finding)));
-        ValueForms.ignoredTags(index, cluster).forEach(report::add);
+        IgnoredValues.inTags(index, cluster).forEach(report::add);
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
             report.status().addDeleted(cluster);

@@ -1,11 +1,12 @@
 package command;
 
+import account.Snapshot;
+
 import cluster.CommandWords;
-import cluster.Snapshot;
+
+import output.Launcher;
 
 import picocli.CommandLine.Option;
-
-import report.Launcher;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -5,22 +5,24 @@ import aws.Permissions;
 
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.Generation;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import output.Console;
+import output.EtcdReport;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 import process.Stop;
 
-import report.Console;
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import store.BackupStores;
 import store.StoreAcl;
+
+import tags.Generation;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +58,7 @@ public final class Context {
     private final Invocation invocation;
     private final Console console;
     private final Stop stop;
-    private final Report report;
+    private final EtcdReport report;
     private final Optional<AwsSession> outer;
     private AwsSession session;
     private NameResolver names;
@@ -75,7 +77,7 @@ public final class Context {
         this.console = console;
         this.stop = stop;
         this.outer = outer;
-        report = new Report(spec.name(), console.time());
+        report = new EtcdReport(spec.name(), console.time());
     }
 
     public Invocation invocation() {
@@ -91,13 +93,13 @@ public final class Context {
         return stop;
     }
 
-    public Report report() {
+    public EtcdReport report() {
         return report;
     }
 
     /** A report for findings that do not belong in the command's own. */
-    public Report scratchReport() {
-        return new Report(spec.name(), console.time());
+    public EtcdReport scratchReport() {
+        return new EtcdReport(spec.name(), console.time());
     }
 
     /** The same run with such a report. */

@@ -2,10 +2,11 @@ package command;
 
 import cluster.CommandWords;
 
+import output.Launcher;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-import report.Launcher;
 import report.TerminalText;
 
 import java.util.ArrayList;

@@ -1,29 +1,34 @@
 package command;
 
+import account.Instance;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import aws.AwsSettings;
 
-import cluster.Characters;
 import cluster.Clusters;
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import command.Context.Scope;
 
+import output.EtcdReport;
+import output.ReportView;
+
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
-import report.ReportView;
+import report.Problem;
 
 import sets.OtherTools;
+
+import tags.Characters;
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +47,7 @@ public final class NameResolver {
     private final Scope scope;
     private final AwsSession session;
     private final CommandLines commands;
-    private final Report report;
+    private final EtcdReport report;
     private final Consumer<String> say;
     private final BiFunction<List<Problem>, String, Foreseen> refuse;
     private Names seenClusters = new Names(List.of());
@@ -51,7 +56,7 @@ public final class NameResolver {
             Scope scope,
             AwsSession session,
             CommandLines commands,
-            Report report,
+            EtcdReport report,
             Consumer<String> say,
             BiFunction<List<Problem>, String, Foreseen> refuse) {
         this.scope = scope;
@@ -137,7 +142,7 @@ public final class NameResolver {
     /** The etcd clusters that kops defines are exempt, because they may have lost every volume. */
     private void mustBeKnown(Set<String> typed, Facts facts, List<String> clusters) {
         Set<String> strange = new TreeSet<>(typed);
-        strange.removeAll(QuorumJudgement.KNOWN_ETCDS);
+        strange.removeAll(EtcdTag.KNOWN_ETCDS);
         if (strange.isEmpty()) {
             return;
         }
@@ -169,7 +174,7 @@ public final class NameResolver {
         boolean isSeen =
                 seenClusters.contain(cluster)
                         || facts.instances().values().stream()
-                                .anyMatch(node -> Clusters.isNodeOf(cluster, node));
+                                .anyMatch(node -> ClusterTags.isNodeOf(cluster, node));
         if (isSeen) {
             return; // Indexing the region for each of its clusters would take quadratic time.
         }

@@ -1,22 +1,25 @@
 package command;
 
+import account.Deleted;
+import account.Snapshot;
+
 import aws.AwsFailure;
 
-import cluster.Deleted;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import ec2.ClusterSearch;
+
+import report.Problem;
 
 import sets.DeletedData;
 import sets.Vacancies;
 
 import store.BackupStore;
 import store.StoreContents;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.HashMap;

@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import tools.jackson.core.util.DefaultIndenter;
-import tools.jackson.core.util.DefaultPrettyPrinter;
-import tools.jackson.databind.ObjectMapper;
+import output.EtcdReport;
 import tools.jackson.databind.node.ObjectNode;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine;
@@ -27,19 +25,20 @@ import picocli.CommandLine.Spec;
 import aws.AwsFailure;
 import aws.Connection;
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+import tags.ProblemCode;
 import process.Clock;
 import process.Daemon;
 import process.Stop;
-import report.Console;
+import output.Console;
 import report.Foreseen;
-import report.HelpLayout;
-import report.Launcher;
+import report.JsonText;
+import output.HelpLayout;
+import output.Launcher;
 import report.Outcome;
 import report.Report;
-import report.ReportLine;
-import report.ReportView;
+import output.ReportLine;
+import output.ReportView;
 import report.RowText;
 import report.TerminalText;
 
@@ -84,7 +83,7 @@ public abstract class ReportingCommand {
     private Optional<AwsSession> outer = Optional.empty();
     private final CountDownLatch ended = new CountDownLatch(1);
     private Console console;
-    private Report report;
+    private EtcdReport report;
     /** Whether the two lines of a failure stand on the same terminal, and the table would say nothing else. */
     private boolean isSaid;
     private Invocation invocation;
@@ -109,7 +108,7 @@ public abstract class ReportingCommand {
     protected void table(PrintWriter out) {
         RowText text = new RowText(out, console.hasColour(), console.width());
         ReportView view = new ReportView(report, isVerbose);
-        text.headline(report);
+        text.headline(ReportView.headline(report));
         view.first().forEach(text::print);
         details(out);
         view.found().forEach(text::print);
@@ -121,7 +120,7 @@ public abstract class ReportingCommand {
     }
 
     /** The report as one HTML page. A command with {@link PageOptions} overrides it. */
-    protected String page(Report finished) {
+    protected String page(EtcdReport finished) {
         throw new UnsupportedOperationException(spec.name() + " has no HTML report");
     }
 
@@ -159,7 +158,7 @@ public abstract class ReportingCommand {
         }
         Thread thread = Daemon.of("warm-up", () -> {
             command.warmUp(args);
-            json(new Report("warm-up", InstantSource.system()).json());
+            JsonText.of(new EtcdReport("warm-up", InstantSource.system()).json());
         });
         thread.setUncaughtExceptionHandler((t, e) -> { }); // What fails here fails again when it is needed, and is said then.
         thread.start();
@@ -178,7 +177,7 @@ public abstract class ReportingCommand {
     }
 
     /** Runs as a step of another command, with its sign-in, its Ctrl-C and what it has found. */
-    public final Report runWithin(AwsSession shared, List<String> args, Console around) {
+    public final EtcdReport runWithin(AwsSession shared, List<String> args, Console around) {
         outer = Optional.of(shared);
         stop = shared.connection().stop();
         run(args.toArray(String[]::new), around);
@@ -228,7 +227,7 @@ public abstract class ReportingCommand {
             line.printVersionHelp(console.out());
         } else if (invocation.has("--iam-policy")) {
             checkUsage(ops);
-            console.out().println(json(ops.iamPolicy()));
+            console.out().println(JsonText.of(ops.iamPolicy()));
         } else {
             return answers(console.out());
         }
@@ -286,7 +285,7 @@ public abstract class ReportingCommand {
         ObjectNode tree = report.json();
         fill(tree);
         Optional<OutputFile> file = reportFile();
-        String json = forPeople && file.isEmpty() ? "" : json(tree);
+        String json = forPeople && file.isEmpty() ? "" : JsonText.of(tree);
         boolean once = !forPeople && file.filter(OutputFile::isStdout).isPresent(); // stdout holds one document, and this is it
         boolean written = file.isEmpty() || once || write(file.get(), "the report", json);
         if (isQuiet && (isSilent || !showsTable())) {
@@ -332,16 +331,6 @@ public abstract class ReportingCommand {
         words.addAll(spec.findOption("--dry-run") == null ? List.of() : List.of("--dry-run"));
         words.addAll(List.of("--report", "report.json"));
         return invocation.again(words);
-    }
-
-    /** @param tree of maps, lists and plain values */
-    private static String json(Object tree) {
-        return TerminalText.lines(new ObjectMapper().writer().with(pretty()).writeValueAsString(tree));
-    }
-
-    private static DefaultPrettyPrinter pretty() {
-        DefaultIndenter indent = new DefaultIndenter("  ", "\n");
-        return new DefaultPrettyPrinter().withObjectIndenter(indent).withArrayIndenter(indent);
     }
 
     private void checkFiles(Context ops) {

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import aws.AwsSettings;
-import cluster.QuorumJudgement;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-import cluster.Characters;
+import tags.Characters;
 import report.Report;
-import cluster.SnapshotRecord;
+import tags.EtcdTag;
+import tags.ValueForms;
 
 /** The form that an option's value must have. */
 public abstract class TextForm implements ITypeConverter<String> {
@@ -83,7 +83,7 @@ public abstract class TextForm implements ITypeConverter<String> {
     /** People also take the name from a tag or from a pod: k8s.io/etcd/main, etcd-main. */
     public static final class EtcdName extends Name {
         private static final Pattern NAME = Pattern.compile("(?:(?:k8s\\.io/)?etcd[-/])?(" + String.join("|",
-                QuorumJudgement.KNOWN_ETCDS) + ")");
+                EtcdTag.KNOWN_ETCDS) + ")");
         private static final Pattern OTHER = Pattern.compile("([a-z0-9-]+)");
 
         @Override
@@ -167,7 +167,7 @@ public abstract class TextForm implements ITypeConverter<String> {
      */
     public static final class SetName extends TextForm implements Typed.Form {
         public SetName() {
-            super(SnapshotRecord.SET_NAME, "is not a valid snapshot set name: use up to 64 letters, digits, dots, dashes and underscores, "
+            super(ValueForms.SET_NAME, "is not a valid snapshot set name: use up to 64 letters, digits, dots, dashes and underscores, "
                     + "or a time such as 2026-11-21T02:00:00Z");
         }
 

@@ -1,8 +1,10 @@
 package command;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.Optional;
 import java.util.Set;

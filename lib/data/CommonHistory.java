@@ -1,8 +1,8 @@
 package data;
 
-import cluster.RaftPosition;
-
 import com.google.protobuf.ByteString;
+
+import history.RaftPosition;
 
 import image.DatabaseFile;
 import image.Flaw;

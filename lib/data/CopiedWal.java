@@ -1,10 +1,10 @@
 package data;
 
-import cluster.RaftPosition;
-
 import com.google.protobuf.ByteString;
 
 import etcd.PeerUrls;
+
+import history.RaftPosition;
 
 import image.DatabaseFile;
 import image.Flaw;

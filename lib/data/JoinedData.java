@@ -1,7 +1,7 @@
 package data;
 
-import cluster.LoggedEntry;
-import cluster.RaftPosition;
+import history.LoggedEntry;
+import history.RaftPosition;
 
 import image.Copy;
 import image.DatabaseFile;

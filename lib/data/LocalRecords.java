@@ -1,7 +1,7 @@
 package data;
 
-import cluster.RecordSource;
-import cluster.StoredWrite;
+import history.RecordSource;
+import history.StoredWrite;
 
 import image.Flaw;
 import image.PackedDatabase;

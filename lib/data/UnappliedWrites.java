@@ -1,6 +1,6 @@
 package data;
 
-import cluster.Write;
+import history.Write;
 
 import image.Image;
 import image.ImageFile;

@@ -1,8 +1,9 @@
 package ec2;
 
-import cluster.Deleted;
+import account.Deleted;
+import account.Snapshot;
+
 import cluster.Facts;
-import cluster.Snapshot;
 import cluster.VolumeHealth;
 
 import java.util.Collection;

@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import cluster.Deleted;
+import account.Deleted;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Snapshot;
-import cluster.Volume;
+import account.Instance;
+import account.Snapshot;
+import account.Volume;
 import cluster.VolumeHealth;
 import process.Stop;
 
@@ -44,11 +44,12 @@ import software.amazon.awssdk.services.ec2.model.VolumeAttachment;
 import software.amazon.awssdk.services.ec2.model.VolumeStatusItem;
 import software.amazon.awssdk.utils.DateUtils;
 import cluster.Clusters;
-import cluster.CopiedTags;
-import cluster.EtcdTag;
-import cluster.LiveTags;
-import cluster.OwnTags;
-import cluster.SnapshotRecord;
+import tags.ClusterTags;
+import tags.CopiedTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
+import account.SnapshotRecord;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.FlatReply;
@@ -299,11 +300,11 @@ public final class Ec2Queries implements ClusterSearch {
             SnapshotRecord.of(record).cluster().ifPresent(c -> firstSeen.merge(c, record.startAt(), earlier));
         }
         for (Volume volume : volumes) {
-            Clusters.evidence(volume).forEach(c -> firstSeen.merge(c, volume.createdAt(), earlier));
+            ClusterTags.evidence(volume).forEach(c -> firstSeen.merge(c, volume.createdAt(), earlier));
         }
         List<Volume> younger = new ArrayList<>();
         for (Volume volume : volumes) {
-            if (Clusters.evidence(volume).stream().anyMatch(c -> firstSeen.get(c).isBefore(volume.createdAt()))) {
+            if (ClusterTags.evidence(volume).stream().anyMatch(c -> firstSeen.get(c).isBefore(volume.createdAt()))) {
                 younger.add(volume);
             }
         }

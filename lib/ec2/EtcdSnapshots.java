@@ -1,9 +1,10 @@
 package ec2;
 
-import cluster.EtcdTag;
-import cluster.LiveTags;
-import cluster.OwnTags;
-import cluster.Snapshot;
+import account.Snapshot;
+
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.time.LocalDate;

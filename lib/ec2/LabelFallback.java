@@ -2,7 +2,7 @@ package ec2;
 
 import aws.AwsFailure;
 
-import cluster.Problem;
+import report.Problem;
 
 import sets.Labels;
 

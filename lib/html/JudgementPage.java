@@ -1,8 +1,10 @@
 package html;
 
-import report.Outcome;
+import output.EtcdReport;
+import output.ReportView;
+import output.StatusSection;
+
 import report.Report;
-import report.ReportView;
 import report.Row;
 import report.Rows;
 import report.Tone;
@@ -14,7 +16,7 @@ import java.util.List;
 public final class JudgementPage {
     private JudgementPage() {}
 
-    public static Page of(Report report) {
+    public static Page of(EtcdReport report) {
         return of(report, "Quorum volumes", sentence(report), List.of());
     }
 
@@ -23,7 +25,7 @@ public final class JudgementPage {
      * @param pictures what only this report shows
      */
     public static Page of(
-            Report report, String kind, String sentence, List<? extends Block> pictures) {
+            EtcdReport report, String kind, String sentence, List<? extends Block> pictures) {
         ReportView view = new ReportView(report, true);
         List<Block> blocks = new ArrayList<>();
         view.first().forEach(rows -> blocks.add(new RowsBlock(rows)));
@@ -60,14 +62,15 @@ public final class JudgementPage {
         return joined;
     }
 
-    private static String sentence(Report report) {
+    private static String sentence(EtcdReport report) {
         List<String> parts = new ArrayList<>();
         ReportView.qualifier(report).map(ReportView::sentence).ifPresent(parts::add);
         boolean areMany = report.clusters().size() > 1;
         report.status()
                 .all()
                 .forEach(etcd -> {
-                    boolean isTold = !areMany || Outcome.of(etcd.verdict()).exitCode() != 0;
+                    boolean isTold =
+                            !areMany || StatusSection.outcomeOf(etcd.verdict()).exitCode() != 0;
                     if (isTold) {
                         String of = areMany ? " of " + etcd.cluster() : "";
                         parts.add(etcd.etcd() + of + ": " + ReportView.counts(etcd));

@@ -1,9 +1,9 @@
 package image;
 
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.StoredKeys;
-import cluster.Writes;
+import history.Position;
+import history.RaftPosition;
+import history.StoredKeys;
+import history.Writes;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package image;
 
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.RecordSource;
-import cluster.StoredKeys;
-import cluster.Writes;
+import history.Position;
+import history.RaftPosition;
+import history.RecordSource;
+import history.StoredKeys;
+import history.Writes;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import cluster.Membership;
-import cluster.Position;
+import tags.Membership;
+import history.Position;
 
 /**
  * A snapshot, or an image in a file, with what was read from it.

@@ -1,9 +1,11 @@
 package image;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
+
+import report.Problem;
+import report.Problem.Severity;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 
 import image.Member.Peer;
 import cluster.Content;
-import cluster.Position;
+import history.Position;
 import cluster.QuorumJudgement;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
+import report.Problem;
+import tags.ProblemCode;
+import tags.Reason;
 import sets.SetProof;
 
 /**

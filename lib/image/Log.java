@@ -1,9 +1,9 @@
 package image;
 
-import cluster.LoggedEntry;
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.Writes;
+import history.LoggedEntry;
+import history.Position;
+import history.RaftPosition;
+import history.Writes;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package image;
 
-import cluster.LoggedEntry;
-import cluster.Write;
+import history.LoggedEntry;
+import history.Write;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-import cluster.RaftPosition;
+import history.RaftPosition;
 
 /**
  * What a volume holds of a member of etcd. All numbers are as they are on disk: a start goes on from there, in a new term.

@@ -1,9 +1,9 @@
 package image;
 
-import cluster.LoggedEntry;
-import cluster.RecordSource;
-import cluster.StoredKeys;
-import cluster.Writes;
+import history.LoggedEntry;
+import history.RecordSource;
+import history.StoredKeys;
+import history.Writes;
 
 import image.Member.Finding;
 import image.Member.Kind;

@@ -1,6 +1,6 @@
 package image;
 
-import cluster.ValueForms;
+import tags.ValueForms;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;

@@ -1,7 +1,7 @@
 package image;
 
-import cluster.RecordSource;
-import cluster.StoredWrite;
+import history.RecordSource;
+import history.StoredWrite;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

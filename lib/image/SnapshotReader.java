@@ -1,8 +1,8 @@
 package image;
 
 import cluster.Plural;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import account.Snapshot;
+import account.SnapshotRecord;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -29,9 +29,9 @@ import aws.AwsFailure;
 import aws.Connection;
 import aws.Pages;
 import aws.SignedReads;
-import report.Console;
+import output.Console;
 import process.Daemon;
-import report.ProgressBar;
+import output.ProgressBar;
 
 import software.amazon.awssdk.core.exception.SdkClientException;
 

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-import cluster.RaftPosition;
+import history.RaftPosition;
 
 /**
  * Whether the logs of an etcd cluster's members can be started in any order, and which come first.

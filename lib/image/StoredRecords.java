@@ -1,9 +1,9 @@
 package image;
 
-import cluster.StoredKeys;
-import cluster.StoredWrite;
-import cluster.StoredWrite.Revision;
-import cluster.Write;
+import history.StoredKeys;
+import history.StoredWrite;
+import history.StoredWrite.Revision;
+import history.Write;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

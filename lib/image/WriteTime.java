@@ -1,6 +1,6 @@
 package image;
 
-import cluster.Write;
+import history.Write;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

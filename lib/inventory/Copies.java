@@ -1,12 +1,14 @@
 package inventory;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import sets.SnapshotSet;
+
+import tags.OwnTags;
 
 import java.util.Comparator;
 import java.util.List;

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
-import cluster.SnapshotRecord;
+import report.Problem;
+import report.Problem.Severity;
+import tags.ProblemCode;
+import account.SnapshotRecord;
 import sets.SetFindings;
 import sets.SetProof;
 import sets.SnapshotSet;

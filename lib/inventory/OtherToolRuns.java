@@ -1,9 +1,10 @@
 package inventory;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import sets.MemberVolumes;
 import sets.OtherTools;

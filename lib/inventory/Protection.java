@@ -1,12 +1,14 @@
 package inventory;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import sets.KeepUntil;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,10 @@ package inventory;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.QuorumJudgement;
 
 import sets.SnapshotSet;
+
+import tags.EtcdTag;
 
 import java.util.List;
 import java.util.Set;
@@ -53,6 +54,6 @@ public final class RemovedEtcds {
                         .takeWhile(set -> !set.set().equals(last.set()))
                         .filter(set -> set.etcd().equals("main") && Copies.isCopy(set))
                         .count();
-        return later >= LATER_COPIES && !QuorumJudgement.REQUIRED_ETCDS.contains(etcd);
+        return later >= LATER_COPIES && !EtcdTag.REQUIRED_ETCDS.contains(etcd);
     }
 }

@@ -1,10 +1,10 @@
 package inventory;
 
+import account.Volume;
+
 import cluster.BlankSuspects;
 import cluster.Facts;
-import cluster.OwnTags;
 import cluster.Times;
-import cluster.Volume;
 
 import sets.SnapshotSet;
 
@@ -74,7 +74,7 @@ public record Replacement(SnapshotSet last, Optional<SnapshotSet> next, List<Vol
                 successors.stream()
                         .filter(current::contains)
                         .filter(volume -> volume.snapshot().isEmpty())
-                        .filter(volume -> !OwnTags.isMadeEmpty(volume))
+                        .filter(volume -> !volume.isMadeEmpty())
                         .map(Volume::createdAt)
                         .filter(last.oldestStartAt().orElseThrow()::isBefore)
                         .sorted()

@@ -21,7 +21,7 @@ import com.sun.net.httpserver.HttpServer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import report.Console;
+import output.Console;
 import process.Daemon;
 import command.ReportingCommand;
 

@@ -1,7 +1,6 @@
 package report;
 
-import cluster.Problem;
-import cluster.ReportCode;
+import tags.ReportCode;
 
 /** A failure that was foreseen. It becomes a problem of the report and two lines on stderr: {@code Error:} and {@code Try:}. */
 public final class Foreseen extends RuntimeException {

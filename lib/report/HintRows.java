@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Splits a hint into sentences and commands. A command follows a colon or stands alone. One with a
  * placeholder, such as {@code NODE}, cannot be pasted and stays in its sentence.
  */
-final class HintRows {
+public final class HintRows {
     private static final String PROGRAM =
             "(?:[A-Z_]+=\\S+ |echo \\S+ \\| )*"
                     + "(?:\\. \\S*commands\\.sh|sh \\S*commands\\.sh|aws|kops|kubectl|etcd-manager-ctl"
@@ -25,7 +25,7 @@ final class HintRows {
 
     private HintRows() {}
 
-    static List<Row> of(String hint) {
+    public static List<Row> of(String hint) {
         List<Row> rows = new ArrayList<>();
         Matcher command = COMMAND.matcher(hint);
         int from = 0;
@@ -40,7 +40,7 @@ final class HintRows {
         return rows;
     }
 
-    static boolean hasCommand(String hint) {
+    public static boolean hasCommand(String hint) {
         return of(hint).stream().anyMatch(row -> row.kind() == Row.Kind.COMMAND);
     }
 
@@ -49,5 +49,14 @@ final class HintRows {
         if (!sentence.isEmpty()) {
             rows.add(Row.prose(sentence));
         }
+    }
+
+    /** The line of {@code next} for a refusal that no command resolves. */
+    public static String decision(Problem refusal) {
+        String advice = refusal.hint().isEmpty() ? refusal.summary() : refusal.hint();
+        if (hasCommand(advice)) {
+            advice = "decide whether to run the command in its hint";
+        }
+        return "# " + RowText.comment(refusal.code() + ": " + advice);
     }
 }

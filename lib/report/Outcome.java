@@ -2,8 +2,6 @@ package report;
 
 import java.util.Locale;
 
-import cluster.Verdict;
-
 /**
  * How a command ended, with its exit code. This is the only table of exit codes. JBang itself ends with 1, 2, 4 or 10 before
  * our code starts, so no answer of ours has one of these.
@@ -31,9 +29,5 @@ public enum Outcome {
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    public static Outcome of(Verdict verdict) {
-        return valueOf(verdict.name());
     }
 }

@@ -1,8 +1,5 @@
 package report;
 
-import cluster.Danger;
-import cluster.Problem;
-
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -29,10 +26,10 @@ import java.util.regex.Pattern;
 
 /**
  * The envelope of what a command found and did: the run, its outcome, its problems and the next
- * commands (docs/report.md). Each section holds and writes its own fields. A report is filled as
- * things become true, so that it can be printed at any moment, also after an interrupt.
+ * commands (docs/report.md). A command hands in its own sections. A report is filled as things
+ * become true, so that it can be printed at any moment, also after an interrupt.
  */
-public final class Report {
+public class Report {
     public static final String FORMAT_VERSION = "1.0";
     public static final String TOOL_VERSION = "0.8.0";
     public static final DateTimeFormatter RUN_TIME =
@@ -51,19 +48,13 @@ public final class Report {
     private String restore = "";
     private Duration took = Duration.ZERO;
     private String qualifier = "";
-    private boolean allowsClusterWithoutVolumes;
     private Optional<Problem> cause = Optional.empty();
     private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
     private final List<String> next = new ArrayList<>();
     private final List<String> undo = new ArrayList<>();
-
-    private final StatusSection status = new StatusSection();
-    private final SetSection sets = new SetSection();
-    private final ChangeSection changes = new ChangeSection();
-    private final RecoverySection recovery = new RecoverySection();
-    private final CheckResult check = new CheckResult(this);
+    private final List<Consumer<ObjectNode>> findings = new ArrayList<>();
     private final List<Consumer<ObjectNode>> ownSections = new ArrayList<>();
 
     public Report(String command, InstantSource time) {
@@ -73,27 +64,12 @@ public final class Report {
         this.runId = RUN_TIME.format(startedAt) + "-" + HexFormat.of().toHexDigits(chance);
     }
 
-    public StatusSection status() {
-        return status;
+    /** Adds a section that is written between the summary and the problems. */
+    public synchronized void withFindings(Consumer<ObjectNode> section) {
+        findings.add(section);
     }
 
-    public SetSection sets() {
-        return sets;
-    }
-
-    public ChangeSection changes() {
-        return changes;
-    }
-
-    public RecoverySection recovery() {
-        return recovery;
-    }
-
-    public CheckResult check() {
-        return check;
-    }
-
-    /** Adds a section that only some commands have. It is written after the others. */
+    /** Adds a section that is written at the end. */
     public synchronized void with(Consumer<ObjectNode> section) {
         ownSections.add(section);
     }
@@ -109,11 +85,6 @@ public final class Report {
         return cluster.isEmpty() ? List.of() : List.of(cluster.split(","));
     }
 
-    /** What must not be done while a quorum is lost or in doubt. */
-    synchronized Optional<Problem> danger() {
-        return problems.stream().filter(problem -> problem.code().equals(Danger.CODE)).findFirst();
-    }
-
     /** Adds the problem with which the command ends. */
     public synchronized void fail(Problem problem) {
         add(problem);
@@ -121,7 +92,7 @@ public final class Report {
     }
 
     /** The problem with which the command ended, or else the first error. */
-    synchronized Optional<Problem> cause() {
+    public synchronized Optional<Problem> cause() {
         return cause.or(this::failure);
     }
 
@@ -130,15 +101,6 @@ public final class Report {
         return problems.stream()
                 .filter(problem -> problem.severity() == Problem.Severity.ERROR)
                 .findFirst();
-    }
-
-    /** Whether the failure is all that there is to say. */
-    public synchronized boolean isOnly(Foreseen failure) {
-        return status.all().isEmpty()
-                && sets.all().isEmpty()
-                && changes.all().isEmpty()
-                && problems.equals(List.of(failure.problem()))
-                && next.equals(List.of(failure.tryCommand()));
     }
 
     /** The restore that this run makes, continues, rolls back or plans. */
@@ -162,6 +124,13 @@ public final class Report {
         problems.replaceAll(problem -> fails.test(problem) ? problem.asError() : problem);
     }
 
+    /** Rewords the problems, and drops those that are then repeated. */
+    public synchronized void restate(UnaryOperator<Problem> reworded) {
+        List<Problem> restated = problems.stream().map(reworded).distinct().toList();
+        problems.clear();
+        problems.addAll(restated);
+    }
+
     public synchronized void next(String commandLine) {
         String line = pastable(commandLine);
         if (!next.contains(line)) {
@@ -175,7 +144,7 @@ public final class Report {
     }
 
     /** A comment can contain other people's text, in which a newline would begin a command. */
-    static String pastable(String line) {
+    public static String pastable(String line) {
         return line.startsWith("# ") ? TerminalText.line(line) : line;
     }
 
@@ -195,20 +164,11 @@ public final class Report {
         qualifier = words;
     }
 
-    /** Makes it only a note that the cluster has no volumes, if the command succeeds. */
-    public synchronized void allowClusterWithoutVolumes() {
-        allowsClusterWithoutVolumes = true;
-    }
-
-    synchronized boolean allowsClusterWithoutVolumes() {
-        return allowsClusterWithoutVolumes;
-    }
-
     /** Replaces the names of runbooks and docs in the hints by their paths for this user. */
     public synchronized void locate(UnaryOperator<String> pathOf) {
         problems.replaceAll(problem -> located(problem, pathOf));
         if (next.isEmpty()) {
-            undecided.ifPresent(refusal -> next(ProblemRows.decision(located(refusal, pathOf))));
+            undecided.ifPresent(refusal -> next(HintRows.decision(located(refusal, pathOf))));
         }
     }
 
@@ -223,11 +183,6 @@ public final class Report {
     public synchronized void end(Outcome how, InstantSource time) {
         outcome = how;
         took = Duration.between(startedAt, time.instant());
-        List<Problem> restated =
-                problems.stream().map(new ExpectedProblems(this)::restated).distinct().toList();
-        problems.clear();
-        problems.addAll(restated);
-        status.danger().ifPresent(this::add);
     }
 
     public synchronized Outcome outcome() {
@@ -244,6 +199,10 @@ public final class Report {
 
     public Instant startedAt() {
         return startedAt;
+    }
+
+    public synchronized Instant endedAt() {
+        return startedAt.plus(took);
     }
 
     /** Empty if AWS did not return it. */
@@ -295,13 +254,10 @@ public final class Report {
         }
         json.put("started_at", second(startedAt)).put("took_ms", took.toMillis());
         fillSummary(json.putObject("summary"));
-        status.write(json);
-        sets.write(json, startedAt.plus(took));
-        changes.write(json);
+        findings.forEach(section -> section.accept(json));
         fillProblems(json.putArray("problems"));
         next.forEach(json.putArray("next")::add);
         undo.forEach(json.putArray("undo")::add);
-        recovery.write(json, this);
         ownSections.forEach(section -> section.accept(json));
         return json;
     }
@@ -333,7 +289,7 @@ public final class Report {
         return at.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    static String emptyAsNull(String value) {
+    public static String emptyAsNull(String value) {
         return value.isEmpty() ? null : value;
     }
 }

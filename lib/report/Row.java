@@ -61,7 +61,7 @@ public record Row(Kind kind, List<Cell> cells, List<Row> below) {
         return new Row(Kind.LABELLED, List.of(), List.of()).and(label, text);
     }
 
-    static Row commentedOut(String line) {
+    public static Row commentedOut(String line) {
         return new Row(Kind.COMMENTED_OUT, List.of(new Cell(Tone.PLAIN, line)), List.of());
     }
 
@@ -74,7 +74,7 @@ public record Row(Kind kind, List<Cell> cells, List<Row> below) {
         return new Row(Kind.COMMENT, List.of(new Cell(Tone.PLAIN, text)), List.of());
     }
 
-    static Row later(String line) {
+    public static Row later(String line) {
         return new Row(Kind.LATER, List.of(new Cell(Tone.PLAIN, line)), List.of());
     }
 

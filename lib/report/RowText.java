@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Rows on a terminal: sentences and facts fit its width, and a command stays one line. */
@@ -37,25 +36,15 @@ public final class RowText {
     }
 
     /** How many lines the blocks take on a terminal, which also wraps long commands. */
-    static int height(List<Rows> blocks, int width) {
+    public static int height(List<Rows> blocks, int width) {
         StringWriter text = new StringWriter();
         blocks.forEach(new RowText(new PrintWriter(text), false, width)::print);
         return text.toString().lines().mapToInt(line -> 1 + (line.length() - 1) / width).sum();
     }
 
-    /** The verdict, and what it is about. */
-    public void headline(Report report) {
-        String about = ReportView.answeredFor(report);
-        String region = report.region().isEmpty() ? "" : " in " + report.region();
-        String names = ReportView.sickInWords(report);
-        Row row =
-                Row.of(Tone.of(report.outcome()), report.outcome().word().toUpperCase(Locale.ROOT));
-        row =
-                row.and(
-                        (about.isEmpty() ? report.command() : about)
-                                + region
-                                + (names.isEmpty() ? "" : ": " + names));
-        facts(row.and(ReportView.qualifier(report).orElse("")).cells(), 0, List.of());
+    /** The first line of a screen, without a blank line above it. */
+    public void headline(Row row) {
+        facts(row.cells(), 0, List.of());
     }
 
     /**
@@ -197,7 +186,7 @@ public final class RowText {
     }
 
     /** A line that continues with this further indentation if it is too long. */
-    static List<String> hanging(String line, int width, int hanging) {
+    public static List<String> hanging(String line, int width, int hanging) {
         String text = line.stripLeading();
         String indent = " ".repeat(line.length() - text.length());
         String first = broken(text, width - indent.length()).get(0);
@@ -211,7 +200,7 @@ public final class RowText {
     }
 
     /** Lines of this length, or of one long word. */
-    static List<String> broken(String text, int length) {
+    public static List<String> broken(String text, int length) {
         List<String> lines = new ArrayList<>();
         String line = "";
         for (String word : BETWEEN_WORDS.split(text)) {

@@ -14,7 +14,7 @@ public record Rows(String title, List<Row> rows) {
     }
 
     /** One that speaks for itself. */
-    static Rows of(Row row) {
+    public static Rows of(Row row) {
         return new Rows("", List.of(row));
     }
 }

@@ -26,7 +26,7 @@ public final class TerminalText extends PrintWriter {
     }
 
     /** One line, whatever it was made of; our own colours stay. */
-    static String line(String text) {
+    public static String line(String text) {
         String open = withoutPasswords(text);
         StringBuilder line = new StringBuilder();
         Matcher colour = COLOUR.matcher(open);
@@ -49,7 +49,7 @@ public final class TerminalText extends PrintWriter {
     }
 
     /** Text that {@link #line} shows in a colour. */
-    static String painted(boolean colour, String text, String code) {
+    public static String painted(boolean colour, String text, String code) {
         return colour ? MARK + code + "m" + text + MARK + "0m" : text;
     }
 

@@ -1,12 +1,5 @@
 package report;
 
-import cluster.Problem;
-import cluster.Verdict;
-
-import report.ChangeSection.Change;
-
-import sets.SnapshotSet;
-
 import java.util.Locale;
 
 /** How good something is. Neither a terminal nor a page shows this by colour alone. */
@@ -39,31 +32,11 @@ public enum Tone {
         };
     }
 
-    public static Tone of(Verdict verdict) {
-        return of(Outcome.of(verdict));
-    }
-
-    static Tone of(SnapshotSet.Verdict verdict) {
-        return switch (verdict) {
-            case RESTORABLE -> GOOD;
-            case PENDING, ARCHIVED -> DOUBTFUL;
-            case FAILED, INCOMPLETE -> BAD;
-        };
-    }
-
-    static Tone of(Problem.Severity severity) {
+    public static Tone of(Problem.Severity severity) {
         return switch (severity) {
             case ERROR -> BAD;
             case WARNING -> DOUBTFUL;
             case NOTE -> PLAIN;
-        };
-    }
-
-    static Tone of(Change.Status status) {
-        return switch (status) {
-            case DONE, ALREADY -> GOOD;
-            case PLANNED, UNDONE, NOT_REACHED -> DOUBTFUL;
-            case FAILED -> BAD;
         };
     }
 }

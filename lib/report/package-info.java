@@ -1,35 +1,15 @@
-//SOURCES ChangeRows.java
-//SOURCES ChangeSection.java
-//SOURCES CheckResult.java
-//SOURCES Console.java
-//SOURCES ExpectedProblems.java
-//SOURCES Finding.java
 //SOURCES Foreseen.java
-//SOURCES HelpLayout.java
 //SOURCES HintRows.java
-//SOURCES Launcher.java
-//SOURCES NextRows.java
+//SOURCES JsonText.java
 //SOURCES Outcome.java
-//SOURCES ProblemRows.java
-//SOURCES ProblemSelection.java
-//SOURCES ProgressBar.java
-//SOURCES RecoverySection.java
-//SOURCES RecoveryView.java
+//SOURCES Problem.java
 //SOURCES Report.java
-//SOURCES ReportLine.java
-//SOURCES ReportView.java
 //SOURCES Row.java
 //SOURCES RowText.java
 //SOURCES Rows.java
-//SOURCES SetSection.java
-//SOURCES StatusSection.java
-//SOURCES Stderr.java
 //SOURCES Table.java
 //SOURCES TerminalText.java
-//SOURCES TimeText.java
 //SOURCES Tone.java
-//SOURCES VolumeTable.java
-//DEPS info.picocli:picocli:4.7.7
 //DEPS tools.jackson.core:jackson-databind:3.3.1
 //DEPS tools.jackson.core:jackson-core:3.3.1
 //DEPS com.fasterxml.jackson.core:jackson-annotations:2.23
@@ -39,7 +19,7 @@
 //RUNTIME_OPTIONS -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=16g
 
 /**
- * What every command says: the report as JSON and as a table, the two lines of an error, and the exit code.
+ * The envelope of a report, its problems and exit code, and its forms as JSON and as rows on a terminal.
  * It knows nothing of AWS and decides nothing about volumes.
  *
  * <p>The other collectors are turned off, because Java does not start if JAVA_TOOL_OPTIONS selects a second one.

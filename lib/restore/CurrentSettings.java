@@ -1,16 +1,19 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+import account.VolumeSettings;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.MemberSpec;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
-import cluster.VolumeSettings;
+
+import report.Problem;
 
 import restore.RestoreRequest.MemberSource;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

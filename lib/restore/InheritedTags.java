@@ -1,10 +1,12 @@
 package restore;
 
 import cluster.Ledger;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import sets.Labels;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.HashMap;

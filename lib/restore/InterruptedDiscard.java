@@ -1,23 +1,26 @@
 package restore;
 
+import account.Instance;
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
-import cluster.Instance;
 import cluster.Ledger;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Restores;
 import cluster.Times;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -201,7 +204,7 @@ record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
 
     /** The snapshots of this etcd cluster that the restore chose from. */
     private Set<String> snapshotsOf(String restore) {
-        String source = Restores.source(restore);
+        String source = OwnTags.sourceOf(restore);
         Set<String> ids = new HashSet<>();
         for (SnapshotSet set :
                 SnapshotSets.withOtherTools(

@@ -1,14 +1,17 @@
 package restore;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reader;
-import cluster.Volume;
+
+import report.Problem;
+
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.Reader;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,17 +1,18 @@
 package restore;
 
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Content;
-import cluster.EtcdTag;
 import cluster.Ledger;
-import cluster.Membership;
-import cluster.ProblemCode;
-import cluster.QuorumJudgement;
-import cluster.Reason.Code;
-import cluster.ReportCode;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.ProblemCode;
+import tags.Reason.Code;
+import tags.ReportCode;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -148,7 +149,7 @@ final class MemberEvidence {
     private boolean hasTwoTags() {
         List<String> etcds = new ArrayList<>(EtcdTag.etcdsOn(volume));
         if (of(Source.NAME).isEmpty()) {
-            etcds.removeIf(etcd -> QuorumJudgement.isMistyped(volume, etcd));
+            etcds.removeIf(etcd -> Membership.isMistyped(volume, etcd));
         }
         return etcds.size() > 1;
     }

@@ -1,13 +1,15 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.EtcdCluster;
-import cluster.EtcdTag;
 import cluster.Ledger;
-import cluster.ProblemCode;
-import cluster.Reason.Code;
-import cluster.ReportCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.Reason.Code;
+import tags.ReportCode;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,9 +2,11 @@ package restore;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.Verdict;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package restore;
 
+import account.Volume;
+import account.VolumeSettings;
+
 import cluster.EtcdCluster;
 import cluster.Ledger;
-import cluster.LiveTags;
 import cluster.MemberSpec;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.Volume;
-import cluster.VolumeName;
-import cluster.VolumeSettings;
+
+import report.Problem;
 
 import restore.Restore.NewVolume;
 import restore.RestoreRequest.MemberSource;
@@ -16,6 +15,10 @@ import restore.RestoreRequest.Stage;
 import restore.VolumeSpec.Wish;
 
 import sets.Labels;
+
+import tags.LiveTags;
+import tags.OwnTags;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,19 +1,22 @@
 package restore;
 
+import account.Instance;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Instance;
 import cluster.Ledger;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
 
 import restore.RestoreRequest.MemberSource;
+
+import tags.ClusterTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -221,7 +224,7 @@ final class NodeZones {
         SortedSet<String> zones = new TreeSet<>();
         for (Volume volume : volumesOf(member)) {
             boolean runs = facts.holderOf(volume).filter(Instance::isRunning).isPresent();
-            if (runs || OwnTags.isMadeEmpty(volume)) {
+            if (runs || volume.isMadeEmpty()) {
                 zones.add(volume.zone());
             }
         }
@@ -243,7 +246,7 @@ final class NodeZones {
     }
 
     private boolean belongsToCluster(Volume volume) {
-        return volume.exists() && Clusters.evidence(volume).contains(ledger.cluster());
+        return volume.exists() && ClusterTags.evidence(volume).contains(ledger.cluster());
     }
 
     /** The zone recorded on the member's newest snapshot that has one. */

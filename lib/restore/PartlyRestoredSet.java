@@ -1,17 +1,20 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
 import cluster.Ledger;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.UnusedSnapshot;
-import cluster.Volume;
 import cluster.VolumeUse;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,11 +1,14 @@
 package restore;
 
+import account.Snapshot;
+
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
+
+import report.Problem;
 
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

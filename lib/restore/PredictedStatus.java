@@ -1,16 +1,18 @@
 package restore;
 
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Reason.Data;
-import cluster.Volume;
+
+import report.Problem;
+
+import tags.Reason;
+import tags.Reason.Data;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,7 +84,7 @@ final class PredictedStatus {
                         .filter(volume -> !known.contains(volume.id()))
                         .toList();
         return !added.isEmpty()
-                && added.stream().allMatch(OwnTags::isMadeEmpty)
+                && added.stream().allMatch(Volume::isMadeEmpty)
                 && claim.reasons().stream()
                         .filter(reason -> reason.code().data() != Data.SOUND)
                         .allMatch(reason -> reason.code() == Reason.Code.BLANK_SUSPECT);
@@ -148,7 +150,7 @@ final class PredictedStatus {
         if (code == Reason.Code.WRONG_ZONE && inWrongZone.contains(volume.id())) {
             return true;
         }
-        return OwnTags.isMadeEmpty(volume)
+        return volume.isMadeEmpty()
                 && Set.of(Reason.Code.BLANK_SUSPECT, Reason.Code.WRONG_ZONE).contains(code);
     }
 }

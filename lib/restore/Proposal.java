@@ -3,8 +3,10 @@ package restore;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ReportCode;
+
+import report.Problem;
+
+import tags.ReportCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
 package restore;
 
+import account.Snapshot;
+
 import cluster.Clusters;
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Generation;
 import cluster.LeftBehind;
 import cluster.Plan;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 import cluster.Times;
+
+import report.Problem;
 
 import restore.Proposal.Kind;
 import restore.RestoreRequest.GuardOverride;
@@ -20,6 +20,9 @@ import restore.TagFixes.ByHand;
 
 import sets.SetProof;
 import sets.SnapshotSet;
+
+import tags.Generation;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

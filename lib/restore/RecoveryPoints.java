@@ -1,12 +1,11 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.OwnTags;
-import cluster.Restores;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
-import cluster.Volume;
 
 import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.MemberSource;
@@ -15,6 +14,8 @@ import restore.RestoreRequest.Stage;
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 import sets.RecoveryPoint.Source;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ public final class RecoveryPoints {
                 SnapshotRecord.hidesItsAge(elected)
                         || elected.tags().containsKey(OwnTags.AT_REST)
                         || rolledBack.isIn(elected);
-        String name = Restores.source(request.restore());
+        String name = OwnTags.sourceOf(request.restore());
         return Optional.of(new Source(name, request.isFromSet(), elected.startAt(), mayBeOlder));
     }
 

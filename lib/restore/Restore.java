@@ -1,26 +1,29 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.Restores;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
 import sets.Labels;
+
+import tags.EtcdTag;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -367,7 +370,7 @@ public final class Restore {
      */
     public List<Problem> refusalsToAct(boolean isPlanNamed) {
         if (!wordsToName.isEmpty()) {
-            return List.of(RestoreGuards.setNotNamed(Restores.source(id())));
+            return List.of(RestoreGuards.setNotNamed(OwnTags.sourceOf(id())));
         }
         return isPlanNamed
                 ? List.of()

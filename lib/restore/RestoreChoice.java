@@ -1,23 +1,19 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
-import cluster.Generation;
 import cluster.Ledger;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Reason.Code;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
-import cluster.Trace;
 import cluster.Verdict;
 import cluster.VolumeHealth;
+
+import report.Problem;
 
 import restore.Proposals.Options;
 import restore.RestoreRequest.GuardOverride;
@@ -28,6 +24,13 @@ import sets.OtherTools;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
+
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.Reason.Code;
 
 import java.time.Instant;
 import java.util.ArrayList;

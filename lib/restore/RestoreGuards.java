@@ -1,30 +1,33 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Members;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.ReportCode;
-import cluster.Restores;
 import cluster.RunningQuorum;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
 import sets.OtherTools;
 import sets.SnapshotSets;
+
+import tags.EtcdTag;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -256,7 +259,7 @@ final class RestoreGuards {
     /** Restoring one member from a named snapshot also discards the member's old volume. */
     private boolean resumes(String restore) {
         boolean discards = request.discardsSurvivors() || !request.isFromSet();
-        return discards && Restores.source(restore).equals(Restores.source(request.restore()));
+        return discards && OwnTags.sourceOf(restore).equals(OwnTags.sourceOf(request.restore()));
     }
 
     /**
@@ -365,7 +368,7 @@ final class RestoreGuards {
                         + " --empty. If quorum really is lost, stop every"
                         + " control-plane node first";
         if (request.isFromSet() && plan.status().isAtHome(facts)) {
-            hint = RestoreChoice.goingBackTo(Restores.source(request.restore()));
+            hint = RestoreChoice.goingBackTo(OwnTags.sourceOf(request.restore()));
         }
         refuse(
                 ProblemCode.LIVE_QUORUM,

@@ -1,25 +1,28 @@
 package restore;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.EtcdTag;
 import cluster.Ledger;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Problem;
-import cluster.Reason.Code;
 import cluster.Times;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import report.Problem;
 
 import restore.Restore.NewVolume;
 import restore.RestoreRequest.MemberSource;
+
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,12 +1,14 @@
 package restore;
 
-import cluster.Generation;
-import cluster.Membership;
-import cluster.Problem;
-import cluster.ReportCode;
-import cluster.Snapshot;
-import cluster.Volume;
-import cluster.VolumeName;
+import account.Snapshot;
+import account.Volume;
+
+import report.Problem;
+
+import tags.Generation;
+import tags.Membership;
+import tags.ReportCode;
+import tags.VolumeName;
 
 import java.util.List;
 import java.util.Locale;

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-import cluster.Volume;
+import account.Volume;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.OwnTags;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
 import sets.Labels;
 
 /**

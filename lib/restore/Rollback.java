@@ -1,18 +1,21 @@
 package restore;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.CommandWords;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import report.Problem;
+
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,23 +1,26 @@
 package restore;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.LiveTags;
-import cluster.OwnTags;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Reason.Code;
-import cluster.ReportCode;
 import cluster.Restores;
 import cluster.Times;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
+
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.Reason.Code;
+import tags.ReportCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

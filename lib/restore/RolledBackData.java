@@ -1,15 +1,18 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,16 +1,19 @@
 package restore;
 
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.LiveTags;
 import cluster.MemberSpec;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import report.Problem;
+
+import tags.LiveTags;
+import tags.ProblemCode;
+import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;

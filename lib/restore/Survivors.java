@@ -1,5 +1,10 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
@@ -7,18 +12,16 @@ import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
 import cluster.Ledger;
-import cluster.Membership;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.Reason.Data;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
 import cluster.VolumeHealth;
 
+import report.Problem;
+
 import sets.SetProof;
+
+import tags.Membership;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.Reason.Data;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,36 +1,40 @@
 package restore;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Generation;
 import cluster.Ledger;
-import cluster.LiveTags;
-import cluster.Membership;
 import cluster.NewerData;
-import cluster.OwnTags;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reader;
-import cluster.Reason;
-import cluster.Reason.Code;
-import cluster.ReportCode;
 import cluster.StrippedVolumes;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import report.Problem;
 
 import restore.MemberEvidence.Finding;
 
 import sets.Labels;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reader;
+import tags.Reason;
+import tags.Reason.Code;
+import tags.ReportCode;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -434,7 +438,7 @@ public final class TagFixes {
     }
 
     private void checkCluster(Volume volume) {
-        List<String> named = Clusters.evidence(volume);
+        List<String> named = ClusterTags.evidence(volume);
         boolean belongsToCluster = clusters.isHome(volume, cluster);
         boolean namesAnother = clusters.namesAnother(volume, cluster);
         if (namesAnother || !named.isEmpty() && !belongsToCluster) {
@@ -523,7 +527,7 @@ public final class TagFixes {
     private void checkVolume(Volume volume, EtcdTag correct) {
         String who = correct.etcd() + "/" + correct.member() + " of " + cluster;
         Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
-        boolean isKnown = QuorumJudgement.KNOWN_ETCDS.contains(correct.etcd());
+        boolean isKnown = EtcdTag.KNOWN_ETCDS.contains(correct.etcd());
         if (!isKnown && !named.equals(Optional.of(correct.etcd()))) {
             refuse(
                     ProblemCode.UNKNOWN_ETCD,
@@ -660,7 +664,7 @@ public final class TagFixes {
      * Whether a restore created the volume empty, and a quorum is running from which it can resync.
      */
     private boolean willResync(Reason reason, Claim claim) {
-        if (reason.code() != Code.BLANK_SUSPECT || !OwnTags.isMadeEmpty(claim.volume())) {
+        if (reason.code() != Code.BLANK_SUSPECT || !claim.volume().isMadeEmpty()) {
             return false;
         }
         return after.stream()

@@ -1,12 +1,14 @@
 package restore;
 
-import cluster.EtcdTag;
-import cluster.Membership;
+import account.Volume;
+
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Volume;
 
 import restore.TagFixes.Fix;
+
+import tags.EtcdTag;
+import tags.Membership;
 
 import java.util.List;
 import java.util.Map;

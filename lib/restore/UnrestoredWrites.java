@@ -1,21 +1,24 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.LeftBehind;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,17 +1,20 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.Ledger;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Restores;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
 
 import sets.SnapshotSet;
 import sets.SnapshotSet.Part;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.HashSet;
@@ -49,7 +52,7 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
                         + set
                         + " and discarded the writes in between",
                 "to use that recovery point again: --set "
-                        + CommandWords.quoted(Restores.source(restore)));
+                        + CommandWords.quoted(OwnTags.sourceOf(restore)));
     }
 
     /**
@@ -70,7 +73,7 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
     }
 
     private boolean isFromOlderSet(String restore, SnapshotSet set, Part part) {
-        String source = Restores.source(restore);
+        String source = OwnTags.sourceOf(restore);
         for (SnapshotSet other : sets) {
             boolean isSource = other.set().equals(source) && !source.equals(set.set());
             Optional<Instant> newest = other.newestStartAt();

@@ -1,10 +1,11 @@
 package restore;
 
+import account.Snapshot;
+import account.Trace;
+import account.Volume;
+
 import cluster.Ledger;
 import cluster.MemberSpec;
-import cluster.Snapshot;
-import cluster.Trace;
-import cluster.Volume;
 
 import restore.RestoreRequest.MemberSource;
 

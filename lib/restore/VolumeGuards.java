@@ -1,23 +1,26 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.CommandWords;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.ReportCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.SnapshotSource;
-import cluster.Volume;
 import cluster.VolumeHealth;
+
+import report.Problem;
 
 import restore.RestorePlan.OldVolume;
 import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,16 +1,18 @@
 package restore;
 
-import cluster.EtcdTag;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Ledger;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import restore.RestoreRequest.MemberSource;
 
 import sets.Labels;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.OwnTags;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;

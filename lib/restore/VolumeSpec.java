@@ -1,10 +1,11 @@
 package restore;
 
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.Volume;
-import cluster.VolumeRequest;
-import cluster.VolumeSettings;
+import account.Snapshot;
+import account.Volume;
+import account.VolumeRequest;
+import account.VolumeSettings;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;

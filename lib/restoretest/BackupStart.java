@@ -1,7 +1,6 @@
 package restoretest;
 
 import cluster.Plural;
-import cluster.RaftPosition;
 
 import data.DatabaseSummary;
 import data.MemberFiles;
@@ -11,6 +10,8 @@ import data.Workplace;
 
 import etcd.EtcdProgram;
 import etcd.LocalCluster;
+
+import history.RaftPosition;
 
 import image.DatabaseFile;
 import image.EtcdVersion;

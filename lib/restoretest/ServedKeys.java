@@ -1,10 +1,10 @@
 package restoretest;
 
-import cluster.Write;
-
 import data.KubernetesObject;
 
 import etcd.MemberClient;
+
+import history.Write;
 
 import image.WriteTime;
 

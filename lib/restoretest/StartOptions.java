@@ -2,8 +2,6 @@ package restoretest;
 
 import cluster.CommandWords;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import data.EtcdPrograms;
 import data.Workplace;
@@ -16,9 +14,12 @@ import picocli.CommandLine.Option;
 
 import report.Foreseen;
 import report.Outcome;
+import report.Problem;
 import report.Report;
 import report.Row;
 import report.Rows;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package sets;
 
-import cluster.OwnTags;
+import tags.OwnTags;
 
 import java.time.Duration;
 import java.time.Instant;

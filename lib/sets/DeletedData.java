@@ -18,15 +18,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import cluster.CommandWords;
-import cluster.Deleted;
-import cluster.Snapshot;
+import account.Deleted;
+import account.Snapshot;
 import cluster.EtcdCluster;
-import cluster.OwnTags;
+import tags.OwnTags;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.SnapshotRecord;
-import cluster.Membership;
+import report.Problem;
+import tags.ProblemCode;
+import account.SnapshotRecord;
+import tags.Membership;
 
 /**
  * What lies in the Recycle Bin and is missing to a cluster. The bin shows no tags. Snapshots recorded which volume was which

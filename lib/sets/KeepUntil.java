@@ -1,7 +1,8 @@
 package sets;
 
-import cluster.OwnTags;
-import cluster.Snapshot;
+import account.Snapshot;
+
+import tags.OwnTags;
 
 import java.time.Duration;
 import java.time.Instant;

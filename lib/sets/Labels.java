@@ -1,16 +1,19 @@
 package sets;
 
-import cluster.Characters;
-import cluster.Clusters;
-import cluster.EtcdTag;
+import account.Instance;
+import account.Trace;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.Instance;
-import cluster.LiveTags;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Trace;
-import cluster.Volume;
+
+import report.Problem;
+
+import tags.Characters;
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,7 +78,7 @@ public final class Labels {
         List<Volume> volumes = new ArrayList<>();
         for (Volume volume : facts.volumes()) {
             boolean isEtcd = volume.exists() && EtcdTag.isOn(volume);
-            if (isEtcd && Clusters.evidence(volume).contains(cluster)) {
+            if (isEtcd && ClusterTags.evidence(volume).contains(cluster)) {
                 volumes.add(volume);
             }
         }

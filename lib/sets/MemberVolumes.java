@@ -1,14 +1,16 @@
 package sets;
 
-import cluster.Clusters;
-import cluster.EtcdTag;
+import account.Snapshot;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Snapshot;
 import cluster.Times;
-import cluster.Volume;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ public final class MemberVolumes {
     public MemberVolumes(String cluster, Facts facts) {
         this.facts = facts;
         for (Volume volume : facts.volumes()) {
-            if (volume.exists() && Clusters.evidence(volume).contains(cluster)) {
+            if (volume.exists() && ClusterTags.evidence(volume).contains(cluster)) {
                 volume.tags().forEach((key, value) -> add(volume, key, value));
             }
         }

@@ -1,17 +1,18 @@
 package sets;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Clusters;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Ledger;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Restores;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import sets.SnapshotSet.Part;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.OwnTags;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -222,7 +223,7 @@ public final class OtherTools {
             }
         }
         for (Volume volume : fromOlder) {
-            Optional<String> source = volume.tag(OwnTags.RUN).map(Restores::source);
+            Optional<String> source = volume.tag(OwnTags.RUN).map(OwnTags::sourceOf);
             boolean isOfThisSet = source.equals(Optional.of(snapshot.id()));
             if (isOfThisSet || !volume.createdAt().isAfter(snapshot.startAt())) {
                 continue;

@@ -1,8 +1,9 @@
 package sets;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Facts;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,16 +1,16 @@
 package sets;
 
-import cluster.OwnTags;
+import tags.OwnTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import cluster.Reason;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
-import cluster.Snapshot;
+import tags.Reason;
+import report.Problem;
+import report.Problem.Severity;
+import tags.ProblemCode;
+import account.Snapshot;
 
 /** What speaks against sets that were just taken. With an error, a set is less than what was asked for. */
 public final class SetFindings {

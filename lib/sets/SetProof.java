@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 import cluster.Content;
-import cluster.Snapshot;
-import cluster.Problem;
-import cluster.ProblemCode;
+import account.Snapshot;
+import report.Problem;
+import tags.ProblemCode;
 import cluster.Holdings;
 
 /**

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-import cluster.EtcdTag;
+import tags.EtcdTag;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Snapshot;
-import cluster.ValueForms;
-import cluster.Volume;
+import account.Instance;
+import account.Snapshot;
+import tags.ValueForms;
+import account.Volume;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.Reason;
+import tags.Reason;
 import cluster.Clusters;
 
 /**

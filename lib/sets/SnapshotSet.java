@@ -10,12 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-import cluster.Snapshot;
+import account.Snapshot;
 import cluster.EtcdCluster;
-import cluster.OwnTags;
+import tags.OwnTags;
 import cluster.Verdict;
 import sets.SnapshotPlan.Source;
-import cluster.SnapshotRecord;
+import account.SnapshotRecord;
 import cluster.Times;
 
 /** The snapshots of one etcd cluster in one set, and whether they could bring its quorum back. */

@@ -17,12 +17,11 @@ import java.util.TreeSet;
 
 import cluster.Facts;
 import cluster.LeftBehind;
-import cluster.OwnTags;
-import cluster.Restores;
-import cluster.Snapshot;
+import tags.OwnTags;
+import account.Snapshot;
 import cluster.QuorumJudgement;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+import account.SnapshotRecord;
+import account.Volume;
 
 /** The sets that a cluster's snapshots make up, by what was recorded on them. */
 public final class SnapshotSets {
@@ -83,7 +82,7 @@ public final class SnapshotSets {
         Set<String> begun = new TreeSet<>();
         named.ifPresent(begun::add);
         for (Volume volume : facts.volumes()) {
-            volume.tag(OwnTags.RUN).map(Restores::source).ifPresent(begun::add);
+            volume.tag(OwnTags.RUN).map(OwnTags::sourceOf).ifPresent(begun::add);
         }
         List<Snapshot> ignored = LeftBehind.in(facts).stream()
                 .filter(copy -> !begun.contains(copy.tags().getOrDefault(OwnTags.SET, ""))).toList();

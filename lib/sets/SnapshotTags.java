@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import cluster.EtcdTag;
-import cluster.LiveTags;
-import cluster.OwnTags;
-import cluster.Volume;
+import tags.EtcdTag;
+import tags.LiveTags;
+import tags.OwnTags;
+import account.Volume;
 
 /** The tags that a snapshot must carry: our record, and the source volume's own tags, as far as the limits of EC2 allow. */
 public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {

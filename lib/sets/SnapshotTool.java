@@ -1,6 +1,6 @@
 package sets;
 
-import cluster.Snapshot;
+import account.Snapshot;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,14 +1,16 @@
 package sets;
 
+import account.Deleted;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Clusters;
-import cluster.Deleted;
 import cluster.EtcdCluster;
 import cluster.MemberSpec;
-import cluster.Membership;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+
+import tags.Membership;
+import tags.Reason;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,13 +1,14 @@
 package sets;
 
+import account.Snapshot;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.Volume;
+
+import tags.Membership;
+import tags.Reason;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -115,7 +116,7 @@ public record Vacancies(
     /** Whoever creates one with our commands has been told what the Recycle Bin has. */
     private boolean isNewAndWasEmpty(Volume volume) {
         boolean isNew = volume.createdAt().plus(KEPT_AFTER).isAfter(now);
-        return isNew && volume.snapshot().isEmpty() && !OwnTags.isMadeEmpty(volume);
+        return isNew && volume.snapshot().isEmpty() && !volume.isMadeEmpty();
     }
 
     static boolean areOfOneRun(Instant one, Instant other) {

@@ -1,12 +1,15 @@
 package sets;
 
-import cluster.Characters;
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.CommandWords;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+
+import report.Problem;
+
+import tags.Characters;
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.Collection;

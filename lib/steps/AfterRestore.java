@@ -1,9 +1,9 @@
 package steps;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Volume;
 
 import restore.RecoveryPoints;
 
@@ -48,7 +48,7 @@ record AfterRestore(PlanningState before, PlanBuilder plan) {
     private boolean startsRestoredVolume(EtcdCluster etcd) {
         Facts facts = before.facts();
         for (Volume volume : etcd.volumes()) {
-            boolean isRestored = !volume.snapshot().isEmpty() || OwnTags.isMadeEmpty(volume);
+            boolean isRestored = !volume.snapshot().isEmpty() || volume.isMadeEmpty();
             boolean ran = facts.volume(volume.id()).flatMap(facts::runningHolderOf).isPresent();
             if (isRestored && isRecent(volume) && !ran) {
                 return true;

@@ -1,10 +1,11 @@
 package steps;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.PlannedChange;
 import cluster.Verdict;
-import cluster.Volume;
 
 import java.time.Duration;
 import java.util.HashSet;

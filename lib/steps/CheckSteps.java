@@ -1,6 +1,6 @@
 package steps;
 
-import cluster.Snapshot;
+import account.Snapshot;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,17 @@
 package steps;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.Membership;
-import cluster.Reader;
-import cluster.Reason.Code;
-import cluster.Trace;
-import cluster.Volume;
-import cluster.VolumeName;
+
+import tags.Membership;
+import tags.Reader;
+import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,18 @@
 package steps;
 
+import account.Volume;
+
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.ProblemCode;
-import cluster.Reason.Code;
-import cluster.ReportCode;
 import cluster.Unread;
 import cluster.Verdict;
-import cluster.Volume;
+
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.Reason.Code;
+import tags.ReportCode;
 
 import java.time.Duration;
 import java.time.Instant;

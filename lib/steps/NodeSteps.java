@@ -1,13 +1,15 @@
 package steps;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
-import cluster.Instance;
-import cluster.Reason;
-import cluster.Volume;
 
 import steps.NodeStep.Operation;
+
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,11 +1,13 @@
 package steps;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.Generation;
-import cluster.Instance;
-import cluster.LiveTags;
-import cluster.Reader;
-import cluster.Volume;
+
+import tags.Generation;
+import tags.LiveTags;
+import tags.Reader;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,18 +1,17 @@
 package steps;
 
+import account.Instance;
+import account.SnapshotRecord;
+
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Holdings;
-import cluster.Instance;
 import cluster.Ledger;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
 import cluster.RunningQuorum;
-import cluster.SnapshotRecord;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.Proposal.Kind;
@@ -24,6 +23,10 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import steps.NodeStep.Operation;
+
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Comparator;

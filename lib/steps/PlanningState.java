@@ -1,17 +1,19 @@
 package steps;
 
+import account.Snapshot;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.Generation;
 import cluster.QuorumJudgement;
-import cluster.Reason;
 import cluster.RunningQuorum;
-import cluster.Snapshot;
 
 import sets.SetProof;
 import sets.SnapshotSet;
+
+import tags.Generation;
+import tags.Reason;
 
 import java.time.Instant;
 import java.util.Collection;

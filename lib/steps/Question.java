@@ -1,18 +1,21 @@
 package steps;
 
+import account.Snapshot;
+import account.Trace;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason.Code;
-import cluster.ReportCode;
-import cluster.Snapshot;
-import cluster.Trace;
 import cluster.Unread;
 import cluster.Verdict;
+
+import report.Problem;
+
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason.Code;
+import tags.ReportCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,17 @@
 package steps;
 
+import account.Instance;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Instance;
 import cluster.PlannedChange;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 import cluster.VolumeSummary;
 
 import sets.RecoveryPoint;
+
+import tags.EtcdTag;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -99,7 +102,7 @@ public final class RecoveryPlanner {
     }
 
     private static Set<String> stoppedBy(List<Step> steps) {
-        Set<String> etcds = new HashSet<>(QuorumJudgement.KNOWN_ETCDS);
+        Set<String> etcds = new HashSet<>(EtcdTag.KNOWN_ETCDS);
         etcds.removeIf(etcd -> steps.stream().allMatch(step -> step.stops(etcd).isEmpty()));
         return etcds;
     }

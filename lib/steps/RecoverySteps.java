@@ -10,9 +10,9 @@ import command.Context;
 import command.Context.Scope;
 import command.UnusableKey;
 
-import report.Launcher;
-import report.RecoverySection.WayStep;
-import report.Report;
+import output.EtcdReport;
+import output.Launcher;
+import output.RecoverySection.WayStep;
 
 import restore.PendingSet;
 
@@ -29,7 +29,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Reports the steps that lead to a healthy cluster. */
-public record RecoverySteps(Scope scope, CommandLines commands, Report report, InstantSource time) {
+public record RecoverySteps(
+        Scope scope, CommandLines commands, EtcdReport report, InstantSource time) {
     public RecoverySteps(Context ops) {
         this(ops.scope(), ops.commands(), ops.report(), ops.console().time());
     }

@@ -1,15 +1,17 @@
 package steps;
 
+import account.MemberSnapshot;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Facts;
-import cluster.MemberSnapshot;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import tags.Reason;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,17 @@
 package steps;
 
+import account.Trace;
+import account.Volume;
+
 import cluster.Clusters;
-import cluster.EtcdTag;
 import cluster.Ledger;
 import cluster.PlannedChange;
 import cluster.QuorumJudgement;
-import cluster.Reader;
-import cluster.Trace;
-import cluster.Volume;
 
 import steps.NodeStep.Operation;
+
+import tags.EtcdTag;
+import tags.Reader;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +121,7 @@ final class RestartAfterRetag {
      * left alone if its node has another volume on which it could be serving.
      */
     private void trackOtherEtcds(PlannedChange change, String node) {
-        for (String etcd : QuorumJudgement.KNOWN_ETCDS) {
+        for (String etcd : EtcdTag.KNOWN_ETCDS) {
             boolean isRemoved =
                     !etcd.equals(change.etcd()) && change.before().containsKey(EtcdTag.key(etcd));
             if (isRemoved && exists(etcd) && !mayServe(node, etcd)) {

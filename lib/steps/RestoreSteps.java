@@ -1,27 +1,29 @@
 package steps;
 
+import account.Instance;
+import account.Snapshot;
+import account.Trace;
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Generation;
-import cluster.Instance;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.Reason.Code;
 import cluster.Restores;
-import cluster.Snapshot;
-import cluster.Trace;
 import cluster.Verdict;
-import cluster.Volume;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.RestoreRequest.Stage;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.Reason.Code;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -387,7 +389,7 @@ record RestoreSteps(PlanBuilder plan, boolean mayStop) {
      */
     private static boolean mayBeReplacedNow(EtcdCluster etcd, Member member) {
         for (Member other : etcd.members()) {
-            Optional<Volume> empty = other.volume().filter(OwnTags::isMadeEmpty);
+            Optional<Volume> empty = other.volume().filter(Volume::isMadeEmpty);
             boolean isUnattached = empty.filter(v -> v.state().equals("available")).isPresent();
             boolean couldBeAttachedInstead =
                     member.has(Reason.Code.BEHIND_QUORUM) && member.zone().equals(other.zone());

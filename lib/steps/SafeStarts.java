@@ -1,14 +1,16 @@
 package steps;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Reason;
-import cluster.Volume;
 
 import steps.NodeStep.Operation;
+
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Collection;

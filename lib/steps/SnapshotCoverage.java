@@ -1,18 +1,20 @@
 package steps;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.OwnTags;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Verdict;
-import cluster.Volume;
 
 import sets.SnapshotPlan;
+
+import tags.OwnTags;
+import tags.Reason;
 
 import java.time.Duration;
 import java.time.Instant;

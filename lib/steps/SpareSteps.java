@@ -1,12 +1,14 @@
 package steps;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.EtcdTag;
 import cluster.Holdings.Standing;
-import cluster.Membership;
-import cluster.Reason;
-import cluster.Volume;
+
+import tags.EtcdTag;
+import tags.Membership;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,16 @@
 package steps;
 
+import account.Instance;
+
 import cluster.Facts;
-import cluster.Generation;
-import cluster.Instance;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import restore.Proposal;
+
+import tags.Generation;
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

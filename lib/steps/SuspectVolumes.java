@@ -1,13 +1,15 @@
 package steps;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.Holdings;
 import cluster.Holdings.Standing;
-import cluster.LiveTags;
-import cluster.Reason;
-import cluster.Reason.Code;
-import cluster.Volume;
+
+import tags.LiveTags;
+import tags.Reason;
+import tags.Reason.Code;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,10 @@
 package store;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -8,9 +8,9 @@ import java.util.Optional;
 
 import cluster.CommandWords;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
+import report.Problem;
+import report.Problem.Severity;
+import tags.ProblemCode;
 
 /** What a backup store means for the volumes of its etcd cluster. */
 public final class BackupFindings {

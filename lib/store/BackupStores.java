@@ -16,8 +16,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Clusters;
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+import tags.ProblemCode;
 import cluster.QuorumJudgement;
 
 /** The option that names kops' state store, and the backup stores that etcd-manager keeps for a cluster of it. */

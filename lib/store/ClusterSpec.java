@@ -1,8 +1,10 @@
 package store;
 
+import account.VolumeSettings;
+
 import cluster.MemberSpec;
-import cluster.ValueForms;
-import cluster.VolumeSettings;
+
+import tags.ValueForms;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package store;
 
-import cluster.ValueForms;
+import tags.ValueForms;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;

@@ -2,9 +2,10 @@ package store;
 
 import aws.Connection;
 
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
+import report.Problem;
+import report.Problem.Severity;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,11 +5,13 @@ import aws.Connection;
 
 import cluster.CommandWords;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
+
+import report.Problem;
+import report.Problem.Severity;
 
 import store.Lifecycles.LifecycleRule.StoredObject;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

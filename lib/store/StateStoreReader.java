@@ -3,12 +3,15 @@ package store;
 import aws.AwsFailure;
 import aws.Connection;
 
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
-import cluster.ValueForms;
+import cluster.IgnoredValues;
+
+import report.Problem;
+import report.Problem.Severity;
 
 import store.StoreContents.Entry;
+
+import tags.ProblemCode;
+import tags.ValueForms;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,7 +59,7 @@ public final class StateStoreReader implements AutoCloseable {
             if (version.isEmpty() || ValueForms.isVersion(version)) {
                 return version;
             }
-            notes.accept(ValueForms.ignoredIn(file, version));
+            notes.accept(IgnoredValues.inFile(file, version));
         } catch (AwsFailure failure) {
             notes.accept(unread(file, failure, true));
         } catch (DamagedFile defect) {
@@ -225,7 +228,7 @@ public final class StateStoreReader implements AutoCloseable {
             try {
                 Optional<ClusterSpec> spec = bytes(file).map(ClusterSpec::parse);
                 for (String name : spec.map(ClusterSpec::ignored).orElse(List.of())) {
-                    damage.add(ValueForms.ignoredIn(file, name));
+                    damage.add(IgnoredValues.inFile(file, name));
                 }
                 return spec;
             } catch (DamagedFile defect) {
@@ -270,7 +273,7 @@ public final class StateStoreReader implements AutoCloseable {
             try {
                 ControlFile read = text(file).map(ControlFile::parse).orElse(ControlFile.EMPTY);
                 read.ignoredVersion()
-                        .ifPresent(version -> damage.add(ValueForms.ignoredIn(file, version)));
+                        .ifPresent(version -> damage.add(IgnoredValues.inFile(file, version)));
                 return read;
             } catch (DamagedFile defect) {
                 damage.add(damaged(file, defect));

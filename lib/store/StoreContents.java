@@ -1,8 +1,9 @@
 package store;
 
 import cluster.Clusters;
-import cluster.Problem;
-import cluster.Problem.Severity;
+
+import report.Problem;
+import report.Problem.Severity;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,16 +2,15 @@ package scripts.backups;
 
 import aws.Connection;
 
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
-
 import command.DurationForm;
 
 import data.Workplace;
 
+import output.TimeText;
+
+import report.Problem;
+import report.Problem.Severity;
 import report.Report;
-import report.TimeText;
 
 import scripts.backups.NewestBackup.Found;
 import scripts.backups.NewestBackup.Status;
@@ -20,6 +19,8 @@ import store.BackupFiles;
 import store.BackupStore;
 import store.ClusterSpec;
 import store.StoreContents;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,6 @@ import aws.AwsFailure;
 import aws.Connection;
 
 import cluster.CommandWords;
-import cluster.ProblemCode;
 
 import data.DatabaseSummary;
 import data.EtcdPrograms;
@@ -21,6 +20,8 @@ import image.Revisions.Revision;
 import restoretest.BackupStart;
 
 import store.BackupFiles;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,9 +5,10 @@ import cluster.Plural;
 
 import data.DatabaseSummary;
 
+import output.TimeText;
+
 import report.Row;
 import report.Table;
-import report.TimeText;
 import report.Tone;
 
 import scripts.backups.NewestBackup.Found;

@@ -1,13 +1,14 @@
 package scripts.backups;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import command.Context;
+
+import report.Problem;
 
 import sets.ConfirmedData;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.stream.Collectors;

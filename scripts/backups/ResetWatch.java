@@ -1,8 +1,6 @@
 package scripts.backups;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.Context;
 
@@ -14,6 +12,8 @@ import image.Revisions.Revision;
 
 import inventory.Freshness;
 
+import report.Problem;
+
 import scripts.backups.ResetCheck.Point;
 import scripts.backups.ResetCheck.Reset;
 
@@ -22,6 +22,8 @@ import sets.SnapshotSet;
 
 import store.BackupFiles;
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

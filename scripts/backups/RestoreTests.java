@@ -1,8 +1,5 @@
 package scripts.backups;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import command.Context;
 
 import data.Workplace;
@@ -12,11 +9,14 @@ import image.Judged;
 import image.SnapshotReader;
 
 import report.Foreseen;
+import report.Problem;
 
 import restoretest.Proof;
 import restoretest.StartOptions;
 
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.util.HashSet;
 import java.util.List;

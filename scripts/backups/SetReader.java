@@ -2,9 +2,6 @@ package scripts.backups;
 
 import aws.AwsFailure;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import data.DatabaseSummary;
 import data.MemberFiles;
 import data.Workplace;
@@ -18,7 +15,11 @@ import image.Inspection;
 import image.Judged;
 import image.Revisions.Revision;
 
+import report.Problem;
+
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,11 +1,10 @@
 package scripts.backups;
 
+import account.Snapshot;
+import account.Volume;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.Volume;
 
 import command.Context;
 
@@ -14,10 +13,14 @@ import image.ClusterIdentity;
 import inventory.Freshness;
 import inventory.Replacement;
 
-import report.TimeText;
+import output.TimeText;
+
+import report.Problem;
 
 import sets.ConfirmedData;
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.List;

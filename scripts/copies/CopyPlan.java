@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-import cluster.Snapshot;
+import account.Snapshot;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+import tags.ProblemCode;
 import sets.Labels;
 import sets.SnapshotSet;
 import sets.SnapshotTags;
-import cluster.OwnTags;
-import cluster.SnapshotRecord;
+import tags.OwnTags;
+import account.SnapshotRecord;
 
 /**
  * The copies that bring one set into another region, and what speaks against them. A copy keeps the record of its source. So the

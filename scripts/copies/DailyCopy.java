@@ -1,13 +1,15 @@
 package scripts.copies;
 
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import account.Snapshot;
+import account.SnapshotRecord;
+
+import report.Problem;
 
 import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

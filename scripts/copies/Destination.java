@@ -1,9 +1,9 @@
 package scripts.copies;
 
-import aws.Connection;
+import account.Snapshot;
+import account.SnapshotRecord;
 
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import aws.Connection;
 
 import ec2.Ec2Queries;
 

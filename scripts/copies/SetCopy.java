@@ -1,5 +1,7 @@
 package scripts.copies;
 
+import account.Snapshot;
+
 import aws.Connection;
 
 import change.Lookout;
@@ -12,12 +14,11 @@ import change.StepGuard;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.Snapshot;
 
 import command.Context;
 
 import report.Outcome;
+import report.Problem;
 
 import sets.Labels;
 import sets.SetFindings;

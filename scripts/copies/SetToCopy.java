@@ -1,6 +1,6 @@
 package scripts.copies;
 
-import cluster.Snapshot;
+import account.Snapshot;
 
 import sets.SnapshotSet;
 

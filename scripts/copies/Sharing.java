@@ -2,12 +2,13 @@ package scripts.copies;
 
 import aws.Connection;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import command.Context;
 
 import ec2.Ec2Queries;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import cluster.Snapshot;
+import account.Snapshot;
 import cluster.PlannedChange;
-import cluster.Problem;
+import report.Problem;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;

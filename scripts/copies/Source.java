@@ -1,17 +1,20 @@
 package scripts.copies;
 
+import account.Snapshot;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.LeftBehind;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import command.Context;
 
+import report.Problem;
+
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

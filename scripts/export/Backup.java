@@ -1,8 +1,6 @@
 package scripts.export;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import etcd.PrivateFolder;
 
@@ -10,10 +8,13 @@ import image.Copy;
 import image.DatabaseFile;
 import image.PackedDatabase;
 
+import report.Problem;
 import report.Report;
 
 import store.BackupFiles;
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package scripts.export;
 
-import cluster.RecordSource;
+import history.RecordSource;
 
 import image.Copy;
 import image.DatabaseFile;

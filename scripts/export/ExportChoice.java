@@ -1,9 +1,9 @@
 package scripts.export;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
+import report.Problem;
 import report.Report;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,8 +9,6 @@ import change.PlanOptions;
 import cluster.CommandWords;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.Context;
 
@@ -23,6 +21,7 @@ import image.Inspected;
 
 import report.Foreseen;
 import report.Outcome;
+import report.Problem;
 
 import scripts.export.Backup.Exported;
 import scripts.export.ExportChoice.Chosen;
@@ -31,6 +30,8 @@ import store.BackupFiles;
 import store.BackupStore;
 import store.StoreAcl;
 import store.StoreContents;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

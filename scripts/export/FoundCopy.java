@@ -1,8 +1,8 @@
 package scripts.export;
 
-import cluster.CopyOrder;
-
 import data.FileName;
+
+import history.CopyOrder;
 
 import image.Copy;
 import image.Inspected;

@@ -1,11 +1,11 @@
 package scripts.export;
 
-import cluster.RecordSource;
-
 import data.LocalRecords;
 import data.OpenedBackup;
 
 import etcd.PrivateFolder;
+
+import history.RecordSource;
 
 import java.io.IOException;
 import java.nio.file.Files;

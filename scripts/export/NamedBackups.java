@@ -1,14 +1,13 @@
 package scripts.export;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.RecordSource;
 
 import data.DatabaseSummary;
 import data.OpenedBackup;
 
 import etcd.PrivateFolder;
+
+import history.RecordSource;
 
 import image.DatabaseFile;
 import image.EtcdVersion;
@@ -16,8 +15,11 @@ import image.Flaw;
 import image.Inspected;
 
 import report.Outcome;
+import report.Problem;
 
 import restoretest.BackupStart;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

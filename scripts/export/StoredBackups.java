@@ -2,19 +2,21 @@ package scripts.export;
 
 import aws.AwsFailure;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.RecordSource;
-
 import data.OpenedBackup;
 
 import etcd.PrivateFolder;
+
+import history.RecordSource;
 
 import image.DatabaseFile;
 import image.Flaw;
 import image.Inspected;
 
+import report.Problem;
+
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.time.Instant;

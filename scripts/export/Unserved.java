@@ -1,19 +1,20 @@
 package scripts.export;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import data.KubernetesObject;
 
 import image.Flaw;
 import image.Inspected;
 
+import report.Problem;
 import report.Report;
 
 import scripts.export.Differences.Lost;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,9 +1,10 @@
 package scripts.freshness;
 
+import account.Snapshot;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 import cluster.Verdict;
 
 import command.Context;
@@ -16,6 +17,8 @@ import sets.SnapshotSets;
 import sets.SnapshotTool;
 
 import store.StoreContents;
+
+import tags.EtcdTag;
 
 import java.util.List;
 import java.util.Map;
@@ -66,7 +69,7 @@ public final class CheckedCluster {
                 .map(new CurrentVolumes(etcds)::withoutReplaced)
                 .filter(Predicate.not(SnapshotTool::isOurs))
                 .filter(run ->
-                        QuorumJudgement.REQUIRED_ETCDS.contains(run.etcd())
+                        EtcdTag.REQUIRED_ETCDS.contains(run.etcd())
                                 || hasVolumesOf(run.etcd())
                                 || run.newestStartAt().orElseThrow().isAfter(survey.since()))
                 .toList();

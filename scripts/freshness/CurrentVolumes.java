@@ -1,7 +1,8 @@
 package scripts.freshness;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Volume;
 
 import sets.SnapshotSet;
 

@@ -1,14 +1,14 @@
 package scripts.freshness;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.Context;
 
 import image.Inspection;
 
 import inventory.Freshness;
+
+import report.Problem;
 
 import scripts.backups.VolumeDangers;
 
@@ -17,6 +17,8 @@ import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
 import sets.VanishedCluster;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

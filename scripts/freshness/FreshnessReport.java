@@ -1,27 +1,29 @@
 package scripts.freshness;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.ReportCode;
 
 import command.Context;
 import command.OutputFile;
 
 import inventory.Freshness;
 
-import report.CheckResult;
+import output.CheckResult;
+import output.EtcdReport;
+import output.Launcher;
+
 import report.Foreseen;
-import report.Launcher;
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import scripts.backups.NewestBackup;
 import scripts.metrics.SetMetrics;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +58,7 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
     };
 
     public Outcome conclude() {
-        Report report = ops.report();
+        EtcdReport report = ops.report();
         addSets();
         if (sets.results().isEmpty() && report.failure().isEmpty()) {
             report.add(Problem.error(ProblemCode.NO_SET, "", ProblemCode.NO_SET.sentence()));
@@ -70,7 +72,7 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
     }
 
     private void addSets() {
-        Report report = ops.report();
+        EtcdReport report = ops.report();
         List<Freshness> results = sets.results();
         List<SnapshotSet> all = results.stream().flatMap(result -> result.all().stream()).toList();
         long stale = results.stream().filter(result -> result.stale().isPresent()).count();
@@ -111,7 +113,7 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
      * @param failed the snapshot sets that have failed the restore test
      */
     public void writeMetrics(Path file, List<NewestBackup> backups, Set<SnapshotSet> failed) {
-        Report report = ops.report();
+        EtcdReport report = ops.report();
         long dangers = report.problems().stream().filter(CheckResult::isAlarming).count();
         Set<String> reset =
                 report.check().failures().stream()

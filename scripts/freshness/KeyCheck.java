@@ -1,7 +1,8 @@
 package scripts.freshness;
 
+import account.Snapshot;
+
 import cluster.EtcdCluster;
-import cluster.Snapshot;
 
 import command.Context;
 import command.UnusableKey;

@@ -1,21 +1,24 @@
 package scripts.freshness;
 
+import account.Snapshot;
+
 import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.Problem.Severity;
-import cluster.ProblemCode;
-import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.Snapshot;
 
 import command.Context;
 
 import inventory.Copies;
 import inventory.Freshness;
 
+import report.Problem;
+import report.Problem.Severity;
+
 import sets.VanishedCluster;
+
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +91,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
 
     private void adviseOnEtcd(Freshness gone) {
         String name = cluster.name();
-        boolean isRequired = QuorumJudgement.REQUIRED_ETCDS.contains(gone.etcd());
+        boolean isRequired = EtcdTag.REQUIRED_ETCDS.contains(gone.etcd());
         boolean isKnownToBeRemoved = cluster.index().isRemoved(name, gone.etcd());
         if (isRequired || cluster.store().isPresent() || isKnownToBeRemoved) {
             String what = "no volumes remain for " + gone.etcd() + " of " + name;

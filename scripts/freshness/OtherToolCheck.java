@@ -1,17 +1,18 @@
 package scripts.freshness;
 
-import cluster.LiveTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
+import account.Snapshot;
 
 import inventory.Freshness;
 
+import report.Problem;
 import report.Report;
 
 import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
+
+import tags.LiveTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

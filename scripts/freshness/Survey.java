@@ -1,12 +1,12 @@
 package scripts.freshness;
 
+import account.Snapshot;
+
 import aws.KeyStates;
 
 import cluster.Clusters;
 import cluster.Facts;
 import cluster.LeftBehind;
-import cluster.OwnTags;
-import cluster.Snapshot;
 
 import command.Context;
 
@@ -16,6 +16,8 @@ import inventory.OtherToolRuns;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.VanishedCluster;
+
+import tags.OwnTags;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,5 @@
 package scripts.inspect;
 
-import cluster.Problem;
-
 import command.Context;
 
 import html.Block;
@@ -12,8 +10,10 @@ import image.Inspected;
 import image.InspectionReport;
 import image.Judged;
 
+import output.EtcdReport;
+
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import restoretest.StartOptions;
 
@@ -122,7 +122,7 @@ public final class Findings {
         exporter.exportLines().forEach(out::println);
     }
 
-    public String page(Report finished) {
+    public String page(EtcdReport finished) {
         Sources sources = volumes.sources();
         List<String> sentences = new ArrayList<>(sources.sentence().stream().toList());
         lostObjects.ifPresent(found -> sentences.add(found.summary() + "."));
@@ -138,7 +138,7 @@ public final class Findings {
     }
 
     /** A run that has no result gives its reason instead. */
-    private List<String> results(Report finished) {
+    private List<String> results(EtcdReport finished) {
         List<String> results = new ArrayList<>(start.results());
         if (!start.isAsked()) {
             etcds.forEach(etcd -> results.add(etcd.etcd() + ": " + InspectionReport.able(etcd)));

@@ -2,7 +2,6 @@ package scripts.inspect;
 
 import cluster.CommandWords;
 import cluster.Plural;
-import cluster.ProblemCode;
 
 import command.Context;
 
@@ -16,6 +15,8 @@ import image.MemberReader;
 
 import report.Foreseen;
 import report.Outcome;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package scripts.inspect;
 
+import account.Snapshot;
+
 import cluster.CommandWords;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 
 import command.Context;
 
@@ -19,6 +19,8 @@ import scripts.export.ExportOptions;
 import scripts.export.Exporter;
 import scripts.export.NamedBackups;
 import scripts.export.Unserved;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.nio.file.Path;

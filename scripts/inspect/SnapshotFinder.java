@@ -1,20 +1,22 @@
 package scripts.inspect;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import command.Context;
 
 import ec2.Ec2Queries;
 
 import report.Foreseen;
+import report.Problem;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

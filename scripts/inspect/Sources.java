@@ -1,15 +1,17 @@
 package scripts.inspect;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Plural;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import image.Inspected;
 import image.Judged;
 
+import output.TimeText;
+
 import report.Row;
 import report.Rows;
-import report.TimeText;
 
 import store.BackupStore;
 

@@ -1,12 +1,11 @@
 package scripts.inspect;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import aws.AwsFailure;
 
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import command.Context;
 import command.TextForm;
@@ -18,9 +17,13 @@ import image.Inspected;
 import image.Judged;
 import image.SnapshotReader;
 
+import report.Problem;
+
 import restoretest.StartOptions.Asked;
 
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -5,10 +5,11 @@ import cluster.QuorumJudgement;
 
 import inventory.Protection;
 
+import output.TimeText;
+
 import report.Report;
 import report.Row;
 import report.Table;
-import report.TimeText;
 import report.Tone;
 
 import tools.jackson.databind.node.ArrayNode;

@@ -1,8 +1,9 @@
 package scripts.listing;
 
+import account.Snapshot;
+
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.Snapshot;
 import cluster.Times;
 
 import inventory.Freshness;

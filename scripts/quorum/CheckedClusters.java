@@ -1,7 +1,8 @@
 package scripts.quorum;
 
+import account.Snapshot;
+
 import cluster.Facts;
-import cluster.Snapshot;
 
 import command.Context;
 import command.DurationForm;

@@ -1,14 +1,12 @@
 package scripts.quorum;
 
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import command.ClusterState;
 import command.Context;
@@ -16,7 +14,9 @@ import command.RecycleBinCheck;
 
 import image.Inspection;
 
-import report.Report;
+import output.EtcdReport;
+
+import report.Problem;
 
 import restore.RolledBackData;
 import restore.SpecComparison;
@@ -33,6 +33,9 @@ import store.BackupStore;
 import store.ControlFiles;
 import store.StoreContents;
 
+import tags.ProblemCode;
+import tags.Reason;
+
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +47,7 @@ import java.util.stream.Collectors;
 /** The checks of one cluster. Each adds its findings to the report. */
 public final class ClusterCheck {
     private final Context ops;
-    private final Report report;
+    private final EtcdReport report;
     private final ClusterState state;
     private final String cluster;
     private final Facts facts;

@@ -2,17 +2,18 @@ package scripts.quorum;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
 
 import command.ClusterState;
 import command.Context;
 
 import image.Inspection;
 
+import output.CheckResult;
+
 import process.Stop;
 
-import report.CheckResult;
 import report.Outcome;
+import report.Problem;
 
 import java.time.Duration;
 import java.util.List;

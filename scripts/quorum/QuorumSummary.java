@@ -3,13 +3,16 @@ package scripts.quorum;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Plural;
-import cluster.ProblemCode;
 import cluster.Verdict;
 
 import command.ClusterState;
 
+import output.EtcdReport;
+import output.StatusSection;
+
 import report.Outcome;
-import report.Report;
+
+import tags.ProblemCode;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,7 +32,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
         ProblemCode.NEWEST_SET
     };
 
-    public void addTo(Report report) {
+    public void addTo(EtcdReport report) {
         report.count("clusters", clusters.size());
         report.count("etcd_clusters", etcds.size());
         for (Verdict verdict : Verdict.values()) {
@@ -43,7 +46,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
     }
 
     /** Nodes do not change the outcome, so a healthy headline must say if etcd cannot be up. */
-    private void addNodes(Report report) {
+    private void addNodes(EtcdReport report) {
         int expected = expectedNodes();
         int running =
                 clusters.stream()
@@ -81,7 +84,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
     }
 
     /** The outcome of the check. It is no better than the worst status of the volumes. */
-    public Outcome conclude(Report report) {
+    public Outcome conclude(EtcdReport report) {
         return report.check()
                 .conclude(
                         worst(etcds),
@@ -92,7 +95,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
         return etcds.stream()
                 .map(EtcdCluster::verdict)
                 .max(Comparator.naturalOrder())
-                .map(Outcome::of)
+                .map(StatusSection::outcomeOf)
                 .orElse(Outcome.LOST);
     }
 }

@@ -1,8 +1,9 @@
 package scripts.retention;
 
+import account.Snapshot;
+
 import cluster.Facts;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import command.Context;
 

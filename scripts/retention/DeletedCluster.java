@@ -1,16 +1,19 @@
 package scripts.retention;
 
+import account.Snapshot;
+import account.Volume;
+
 import change.PlanOptions;
 
 import cluster.Clusters;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.Volume;
 
 import command.Context;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

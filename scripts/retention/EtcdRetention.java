@@ -1,7 +1,8 @@
 package scripts.retention;
 
+import account.Volume;
+
 import cluster.Facts;
-import cluster.Volume;
 
 import inventory.Copies;
 import inventory.Freshness;

@@ -1,7 +1,7 @@
 package scripts.retention;
 
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import account.Snapshot;
+import account.SnapshotRecord;
 
 import inventory.Copies;
 

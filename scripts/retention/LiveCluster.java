@@ -1,16 +1,18 @@
 package scripts.retention;
 
+import account.Snapshot;
+
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import command.Context;
 
 import report.Foreseen;
+import report.Problem;
 
 import store.BackupStores;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,12 @@
 package scripts.retention;
 
+import account.Instance;
+import account.Snapshot;
+import account.Volume;
+
 import aws.Connection;
 
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Snapshot;
-import cluster.Volume;
 
 import ec2.Ec2Queries;
 

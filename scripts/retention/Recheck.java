@@ -1,5 +1,8 @@
 package scripts.retention;
 
+import account.Snapshot;
+import account.Volume;
+
 import aws.AwsFailure;
 
 import change.Lookout;
@@ -10,8 +13,6 @@ import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.Volume;
 
 import command.Context;
 

@@ -1,15 +1,18 @@
 package scripts.retention;
 
-import cluster.OwnTags;
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+
+import report.Problem;
 
 import sets.SnapshotSet;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,10 @@
 package scripts.retention;
 
+import account.Snapshot;
+
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
 
 import command.ClusterState;
 import command.ClusterStateLoader.ContentReader;

@@ -1,26 +1,29 @@
 package scripts.retention;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.LeftBehind;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
 import cluster.Verdict;
-import cluster.Volume;
 
 import inventory.Copies;
 import inventory.Freshness;
 import inventory.Protection;
 import inventory.RemovedEtcds;
 
+import report.Problem;
+
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

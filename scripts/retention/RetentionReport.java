@@ -1,16 +1,19 @@
 package scripts.retention;
 
+import account.Snapshot;
+
 import aws.AwsFailure;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 
 import command.Context;
 
+import report.Problem;
+
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.ProblemCode;
 
 import java.util.List;
 

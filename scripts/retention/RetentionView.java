@@ -1,22 +1,25 @@
 package scripts.retention;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.CommandWords;
 import cluster.PlannedChange;
 import cluster.Plural;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Verdict;
 
-import report.ChangeSection.Change;
-import report.ChangeSection.Change.Status;
-import report.Console;
+import output.ChangeSection.Change;
+import output.ChangeSection.Change.Status;
+import output.Console;
+import output.EtcdReport;
+import output.ReportView;
+import output.TimeText;
+
 import report.Report;
-import report.ReportView;
 import report.Row;
 import report.RowText;
 import report.Rows;
 import report.Table;
-import report.TimeText;
 import report.Tone;
 
 import tools.jackson.databind.node.ArrayNode;
@@ -33,11 +36,11 @@ import java.util.Optional;
 
 /** Shows what happens to each snapshot set, as a table and as JSON. */
 public record RetentionView(
-        Retention retention, Report report, boolean isVerbose, Console console) {
+        Retention retention, EtcdReport report, boolean isVerbose, Console console) {
     public void print(PrintWriter out) {
         RowText text = new RowText(out, console.hasColour(), console.width());
         ReportView common = new ReportView(report, isVerbose);
-        text.headline(report);
+        text.headline(ReportView.headline(report));
         if (report.status().all().stream().anyMatch(etcd -> etcd.verdict() != Verdict.HEALTHY)) {
             common.clusters().forEach(text::print);
         }

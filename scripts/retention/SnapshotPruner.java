@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 import cluster.Plan;
-import cluster.Snapshot;
+import account.Snapshot;
 import cluster.PlannedChange;
-import cluster.SnapshotRecord;
+import account.SnapshotRecord;
 import aws.AwsFailure;
 import aws.Retries;
 import change.ChangeMaker;

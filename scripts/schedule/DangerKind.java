@@ -1,19 +1,21 @@
 package scripts.schedule;
 
-import static cluster.ProblemCode.BACKUPS_ARCHIVED;
-import static cluster.ProblemCode.CLUSTER_RESET;
-import static cluster.ProblemCode.COMMAND_WAITING;
-import static cluster.ProblemCode.MARKER_EMPTY;
-import static cluster.ProblemCode.MARKER_EXPIRES;
-import static cluster.ProblemCode.MARKER_MISSING;
-import static cluster.ProblemCode.SNAPSHOT_FAILED;
-import static cluster.ProblemCode.STORE_UNREAD;
+import static tags.ProblemCode.BACKUPS_ARCHIVED;
+import static tags.ProblemCode.CLUSTER_RESET;
+import static tags.ProblemCode.COMMAND_WAITING;
+import static tags.ProblemCode.MARKER_EMPTY;
+import static tags.ProblemCode.MARKER_EXPIRES;
+import static tags.ProblemCode.MARKER_MISSING;
+import static tags.ProblemCode.SNAPSHOT_FAILED;
+import static tags.ProblemCode.STORE_UNREAD;
 
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.Verdict;
 
-import report.CheckResult;
+import output.CheckResult;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.JsonNode;
 

@@ -4,7 +4,7 @@ import aws.AwsFailure;
 
 import command.ReportingCommand;
 
-import report.Console;
+import output.Console;
 
 import scripts.CopySnapshots;
 import scripts.PruneSnapshots;

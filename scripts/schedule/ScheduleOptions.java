@@ -5,13 +5,13 @@ import aws.AwsSettings;
 import command.DurationForm;
 import command.TextForm;
 
+import output.Console;
+
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-
-import report.Console;
 
 import scripts.backups.BackupCheck;
 import scripts.copies.Destination;

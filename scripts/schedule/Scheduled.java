@@ -1,4 +1,4 @@
-import report.Console;
+import output.Console;
 
 import scripts.schedule.LambdaHandler;
 

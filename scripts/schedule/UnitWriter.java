@@ -2,8 +2,9 @@ package scripts.schedule;
 
 import cluster.CommandWords;
 
-import report.Console;
-import report.Launcher;
+import output.Console;
+import output.Launcher;
+
 import report.Outcome;
 
 import java.io.IOException;

@@ -2,9 +2,10 @@ package scripts.schedule;
 
 import cluster.CommandWords;
 
+import output.Console;
+
 import picocli.CommandLine;
 
-import report.Console;
 import report.Outcome;
 
 import java.io.IOException;

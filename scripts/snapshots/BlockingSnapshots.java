@@ -1,8 +1,8 @@
 package scripts.snapshots;
 
-import aws.AwsFailure;
+import account.Snapshot;
 
-import cluster.Snapshot;
+import aws.AwsFailure;
 
 import ec2.Ec2Queries;
 

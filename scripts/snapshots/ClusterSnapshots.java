@@ -1,12 +1,11 @@
 package scripts.snapshots;
 
+import account.Snapshot;
+
 import aws.AwsFailure;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 import cluster.Times;
 import cluster.Verdict;
 
@@ -15,8 +14,10 @@ import command.Context;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
+import output.TimeText;
+
+import report.Problem;
 import report.Report;
-import report.TimeText;
 
 import scripts.snapshots.SnapshotTaker.SnapshotStep;
 
@@ -28,6 +29,8 @@ import sets.SnapshotSet;
 import sets.SnapshotTags;
 
 import store.BackupStores;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,18 +1,21 @@
 package scripts.snapshots;
 
+import account.Snapshot;
+
 import aws.AwsFailure;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 import cluster.Verdict;
 
 import command.Context;
 
+import report.Problem;
+
 import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

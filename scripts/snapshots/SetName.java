@@ -1,22 +1,25 @@
 package scripts.snapshots;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.Times;
-import cluster.Volume;
 
 import command.Context;
 
+import output.TimeText;
+
 import report.Foreseen;
+import report.Problem;
 import report.Report;
-import report.TimeText;
 
 import sets.SnapshotPlan.Source;
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,15 +1,13 @@
 package scripts.snapshots;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import aws.AwsFailure;
 import aws.Retries;
 
 import cluster.Facts;
-import cluster.OwnTags;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import command.Context;
 import command.KeepTime;
@@ -18,15 +16,20 @@ import command.Names;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
 
-import report.ChangeSection.Change;
-import report.ChangeSection.Change.Status;
+import output.ChangeSection.Change;
+import output.ChangeSection.Change.Status;
+import output.EtcdReport;
+
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import sets.KeepUntil;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +59,7 @@ public final class SetProtection {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final Context ops;
-    private final Report report;
+    private final EtcdReport report;
     private final SnapshotRun.Request request;
     private final Ec2Queries queries;
     private final Ec2Writer writer;

@@ -1,15 +1,15 @@
 package scripts.snapshots;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import aws.AwsFailure;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
 
 import command.CommandLines;
 import command.Context;
@@ -17,10 +17,12 @@ import command.KeepTime;
 
 import ec2.Ec2Writer;
 
+import output.EtcdReport;
+import output.ProgressBar;
+
 import report.Foreseen;
 import report.Outcome;
-import report.ProgressBar;
-import report.Report;
+import report.Problem;
 
 import scripts.snapshots.SnapshotTaker.SnapshotStep;
 import scripts.snapshots.SnapshotTaker.SnapshotWatch;
@@ -32,6 +34,8 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import store.BackupStores;
+
+import tags.EtcdTag;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +65,7 @@ public final class SnapshotRun {
             Optional<Integer> lockDays) {}
 
     private final Context ops;
-    private final Report report;
+    private final EtcdReport report;
     private final BackupStores stores;
     private final Request request;
     private final SetName name;
@@ -245,8 +249,7 @@ public final class SnapshotRun {
     private boolean needsStateStore(Clusters index, String cluster) {
         for (EtcdCluster etcd : statuses(index, cluster)) {
             boolean mayBeRemoved =
-                    etcd.claims().isEmpty()
-                            && !QuorumJudgement.REQUIRED_ETCDS.contains(etcd.etcd());
+                    etcd.claims().isEmpty() && !EtcdTag.REQUIRED_ETCDS.contains(etcd.etcd());
             if (etcd.anew() == EtcdCluster.Anew.UNTOLD
                     || mayBeRemoved
                     || etcd.hasUnexplainedVolume()) {

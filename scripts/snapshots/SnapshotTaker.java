@@ -1,6 +1,6 @@
 package scripts.snapshots;
 
-import cluster.OwnTags;
+import tags.OwnTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import cluster.Plural;
-import cluster.Snapshot;
-import cluster.Problem;
-import cluster.ProblemCode;
-import report.ChangeSection.Change.Status;
-import report.ChangeSection.Change;
+import account.Snapshot;
+import report.Problem;
+import tags.ProblemCode;
+import output.ChangeSection.Change.Status;
+import output.ChangeSection.Change;
 import sets.KeepUntil;
 import sets.Labels;
 import sets.SnapshotPlan;

@@ -1,15 +1,17 @@
 package scripts.tags;
 
 import cluster.Facts;
-import cluster.Membership;
-import cluster.Problem;
-import cluster.Reason;
 
 import command.Context;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.Proposals;
 import restore.TagFixes;
+
+import tags.Membership;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.List;

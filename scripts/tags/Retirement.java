@@ -3,12 +3,13 @@ package scripts.tags;
 import change.PlanResult;
 
 import cluster.Facts;
-import cluster.OwnTags;
 
 import command.Context;
 
 import restore.Proposal;
 import restore.Proposals;
+
+import tags.OwnTags;
 
 import java.util.List;
 

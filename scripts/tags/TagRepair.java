@@ -1,21 +1,23 @@
 package scripts.tags;
 
+import account.Instance;
+
 import change.PlanResult;
 
 import cluster.CommandWords;
 import cluster.Facts;
-import cluster.Instance;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.Context;
 
+import report.Problem;
 import report.Report;
 
 import restore.Proposal;
 import restore.Proposals;
 import restore.TagFixes;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;

@@ -1,20 +1,23 @@
 package scripts.volumes;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Facts;
 import cluster.MemberSpec;
 import cluster.PlannedChange.Action;
-import cluster.Problem;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.VolumeName;
 
-import report.ChangeSection.Change;
-import report.Report;
+import output.ChangeSection.Change;
+import output.EtcdReport;
+
+import report.Problem;
 
 import restore.Restore;
 import restore.Restore.NewVolume;
 import restore.SpecComparison;
 import restore.VolumeSpec;
+
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +28,8 @@ import java.util.Set;
  * Reports the new volumes as EC2 has created them, or will. That can differ from the plan: EBS may
  * encrypt by default, a key may be unusable, and an earlier run may have had other options.
  */
-record CreatedVolumes(Report report, String cluster, Restore restore, KeyFallback keys, Facts now) {
+record CreatedVolumes(
+        EtcdReport report, String cluster, Restore restore, KeyFallback keys, Facts now) {
     private static final Set<Change.Status> STANDING =
             Set.of(Change.Status.DONE, Change.Status.ALREADY);
     private static final String OTHER_KEY =

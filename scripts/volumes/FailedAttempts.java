@@ -1,13 +1,16 @@
 package scripts.volumes;
 
+import account.Volume;
+
 import cluster.CommandWords;
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Volume;
 
 import command.CommandLines;
+
+import report.Problem;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.util.List;
 

@@ -4,15 +4,15 @@ import change.PlanResult;
 
 import cluster.CommandWords;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import command.CommandLines;
 import command.Context;
 
-import report.Launcher;
+import output.EtcdReport;
+import output.Launcher;
+
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import restore.Restore;
 import restore.Rollback;
@@ -21,12 +21,14 @@ import sets.RecoveryPoint;
 
 import store.StoreContents;
 
+import tags.ProblemCode;
+
 import java.util.List;
 
 /** What the operator must do before and after a restore, and how to roll it back. */
 record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, PlanResult result) {
     void report(List<RecoveryPoint> points, int rate, CreatedVolumes created) {
-        Report report = ops.report();
+        EtcdReport report = ops.report();
         List<PlannedChange> done = result.done();
         if (hasNoUsableVolume() && done.isEmpty()) {
             remind(ProblemCode.BACKUP_FIRST);
@@ -92,7 +94,7 @@ record RestoreFollowUp(Context ops, Restore restore, StoreContents stateStore, P
     }
 
     private void reportUndo() {
-        Report report = ops.report();
+        EtcdReport report = ops.report();
         for (Problem problem : report.problems()) {
             // A recovered volume has its old tags, and would now be a duplicate of the new one.
             boolean isInRecycleBin = problem.code().equals(ProblemCode.IN_RECYCLE_BIN.word());

@@ -1,15 +1,16 @@
 package scripts.volumes;
 
+import account.Snapshot;
+
 import apply.VolumeChanges;
 
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 
 import command.Context;
 
 import image.Inspection;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -19,6 +20,8 @@ import restore.VolumeSpec;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

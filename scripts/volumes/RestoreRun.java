@@ -8,10 +8,7 @@ import change.PlanOptions;
 import change.PlanResult;
 
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Restores;
 
 import command.ClusterState;
 import command.Context;
@@ -21,9 +18,11 @@ import ec2.Ec2Writer;
 
 import image.Inspection;
 
+import output.EtcdReport;
+
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
+import report.Problem;
 
 import restore.InheritedTags;
 import restore.MissingMember;
@@ -42,6 +41,9 @@ import store.BackupStores;
 import store.OtherVersion;
 import store.StoreContents;
 
+import tags.OwnTags;
+import tags.ProblemCode;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,7 @@ import java.util.Set;
  */
 public final class RestoreRun {
     private final Context ops;
-    private final Report report;
+    private final EtcdReport report;
     private final String cluster;
     private final Facts facts;
     private final Inspection inspection;
@@ -124,7 +126,7 @@ public final class RestoreRun {
         }
         Restore restore =
                 proposal.restore().orElseThrow(() -> nothingToRestore(proposal.refusals().get(0)));
-        listSet(Restores.source(restore.id()));
+        listSet(OwnTags.sourceOf(restore.id()));
         return restore;
     }
 
@@ -188,7 +190,7 @@ public final class RestoreRun {
         for (Restore.NewVolume volume : restore.newVolumes().values()) {
             Optional<String> why = volume.spec().refusal(wish);
             if (why.isPresent() && wish.equals(Wish.NONE)) {
-                String source = Restores.source(restore.id());
+                String source = OwnTags.sourceOf(restore.id());
                 String summary = "EC2 does not accept the recorded volume settings: " + why.get();
                 throw VolumeChanges.refuse(
                         ops, Problem.error(ProblemCode.VOLUME_IMPOSSIBLE, source, summary));
@@ -245,7 +247,7 @@ public final class RestoreRun {
         restore.maybeEmpty().forEach(report::add);
         restore.differingSettings().forEach(report::add);
         InheritedTags.of(List.of(restore)).forEach(report::add);
-        planner.proposals(facts).givenUp(Restores.source(restore.id())).forEach(report::add);
+        planner.proposals(facts).givenUp(OwnTags.sourceOf(restore.id())).forEach(report::add);
     }
 
     /**

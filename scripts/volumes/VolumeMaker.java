@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import account.Volume;
+
 import aws.AwsFailure;
 
 import change.ChangeMaker;
@@ -7,11 +9,7 @@ import change.Lookout;
 import change.TagChanger;
 
 import cluster.Facts;
-import cluster.OwnTags;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Volume;
 
 import command.CommandLines;
 
@@ -19,7 +17,12 @@ import ec2.Ec2Writer;
 
 import process.Stop;
 
+import report.Problem;
+
 import restore.Restore;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package scripts.volumes;
 import aws.AwsFailure;
 import aws.Retries;
 
-import cluster.Problem;
-
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
+
+import report.Problem;
 
 import restore.Restore;
 import restore.VolumeSpec;

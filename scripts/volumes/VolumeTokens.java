@@ -1,8 +1,8 @@
 package scripts.volumes;
 
-import cluster.OwnTags;
-
 import restore.Restore;
+
+import tags.OwnTags;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,12 +1,13 @@
 package scripts.volumes;
 
+import account.Volume;
+
 import aws.AwsFailure;
 import aws.Retries;
 
 import change.Lookout;
 
 import cluster.Facts;
-import cluster.Volume;
 
 import process.Stop;
 

@@ -12,12 +12,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import output.Console;
+
 import practice.Cloud;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-
-import report.Console;
 
 import restore.VolumeSpec;
 

@@ -185,7 +185,8 @@ class SignInTest {
         assertEquals(expected, lines, told.toString());
         told.values().stream()
                 .filter(text -> !text.endsWith("nothing"))
-                .forEach(text -> assertTrue(text.startsWith("looking: NO_CREDENTIALS: the "), text));
+                .forEach(
+                        text -> assertTrue(text.startsWith("looking: NO_CREDENTIALS: the "), text));
         assertTrue(
                 told.get("code").contains("requires an MFA code: no terminal"), told.get("code"));
         assertTrue(

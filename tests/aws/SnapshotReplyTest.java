@@ -3,7 +3,7 @@ package aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import cluster.Snapshot;
+import account.Snapshot;
 
 import com.sun.net.httpserver.HttpServer;
 

@@ -40,7 +40,7 @@ import node.EtcdState;
 import practice.Cloud;
 import practice.Settings;
 import practice.World;
-import report.Console;
+import output.Console;
 import scripts.InspectSnapshot;
 import support.Await;
 

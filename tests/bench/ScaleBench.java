@@ -6,6 +6,8 @@ import nodes.EtcdData;
 import nodes.SimulatedNodes;
 import nodes.Volumes;
 
+import output.Console;
+
 import practice.Cloud;
 import practice.StateStore;
 import practice.World;
@@ -13,7 +15,6 @@ import practice.Worlds;
 
 import process.Clock;
 
-import report.Console;
 import report.Report;
 
 import scripts.CopySnapshots;

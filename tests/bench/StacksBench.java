@@ -12,6 +12,8 @@ import aws.Connection;
 
 import command.ReportingCommand;
 
+import output.Console;
+
 import practice.Cloud;
 import practice.Settings;
 import practice.StateStore;
@@ -19,8 +21,6 @@ import practice.World;
 import practice.Worlds;
 
 import process.Clock;
-
-import report.Console;
 
 import scripts.PruneSnapshots;
 import scripts.SnapshotAll;

@@ -16,15 +16,27 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import account.Instance;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import practice.Worlds;
+import report.Problem;
 import sets.SetFindings;
 import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotTags;
+import tags.ClusterTags;
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.ProblemCode;
+import tags.VolumeName;
 
 /** Tables of the parts that call nothing: forms of tags and names, versions of kops, and when a set is restorable. */
 class TagsAndSetsTablesTest {
@@ -160,7 +172,7 @@ class TagsAndSetsTablesTest {
         "k8s.io/role/master=1,kubernetes.io/cluster/c.tld=owned,true", "k8s.io/role/node=1,KubernetesCluster=c.tld,false",
         "k8s.io/role/master=1,KubernetesCluster=other.tld,false", "k8s.io/role/master=1,kubernetes.io/cluster/x=owned,false"})
     void a_control_plane_node_has_a_role_and_a_cluster(String role, String cluster, boolean isNode) {
-        assertEquals(isNode, Clusters.isNodeOf("c.tld", instance(role, cluster)));
+        assertEquals(isNode, ClusterTags.isNodeOf("c.tld", instance(role, cluster)));
     }
 
     /** The tags of the volume that is asked for, and how many other volumes name the cluster b.tld. */
@@ -197,7 +209,7 @@ class TagsAndSetsTablesTest {
 
     @Test
     void every_tag_that_names_a_cluster_is_evidence() {
-        assertEquals(List.of("a", "b", "c", "d", "e"), Clusters.evidence(volume("vol-1", "KubernetesCluster=a",
+        assertEquals(List.of("a", "b", "c", "d", "e"), ClusterTags.evidence(volume("vol-1", "KubernetesCluster=a",
                 "etcd-ops/parked/KubernetesCluster=b", "kubernetes.io/cluster/d=owned", "kubernetes.io/cluster/c=shared",
                 "kubernetes.io/cluster/=owned", "Name=m.etcd-main.e")));
     }

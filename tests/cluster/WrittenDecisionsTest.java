@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.Arguments;
 import practice.World;
 import practice.Worlds;
+import report.Problem;
 import sets.SetProof;
 import sets.SnapshotSet;
 import restore.RestoreDecisionsTest;
@@ -35,6 +36,7 @@ import support.Checkout;
 import support.DecisionsAsText;
 import support.RestoreFixture;
 import support.TruthTable;
+import tags.ProblemCode;
 
 /**
  * Every word that the decisions say stands in {@code tests/decisions/}, so that nobody changes what an operator reads without

@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import output.Console;
+
 import picocli.CommandLine.Command;
 
-import report.Console;
 import report.Report;
 
 import support.Checkout;

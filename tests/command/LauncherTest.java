@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import practice.Cloud;
 import practice.Worlds;
-import report.Launcher;
+import output.Launcher;
 import support.Checkout;
 import support.Harness;
 import support.Processes;

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import output.Console;
+
 import picocli.CommandLine.Command;
 
-import report.Console;
 import report.Outcome;
 
 import java.io.ByteArrayOutputStream;

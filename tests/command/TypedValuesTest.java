@@ -9,9 +9,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import picocli.CommandLine;
+import output.Console;
 
-import report.Console;
+import picocli.CommandLine;
 
 import scripts.CopySnapshots;
 import scripts.FixTags;

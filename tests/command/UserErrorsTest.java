@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import report.Console;
+import output.Console;
 import scripts.Completion;
 import scripts.FixTags;
 import scripts.GameDay;

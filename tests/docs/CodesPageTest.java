@@ -2,13 +2,13 @@ package docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.ReportCode;
-
 import org.junit.jupiter.api.Test;
 
 import support.Checkout;
+
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ class CodesPageTest {
             """
             # Codes
 
-            <!-- Generated from lib/cluster: run CodesPageTest with CODES=write. -->
+            <!-- Generated from lib/tags: run CodesPageTest with CODES=write. -->
 
             The [report](report.md) uses these codes. Any other code in `problems` is an AWS error
             or a network failure.
@@ -34,7 +34,7 @@ class CodesPageTest {
             for the tag key in `CODE:KEY`.
             """;
 
-    /** NO_KOPS_UPDATE is added by {@code report.Report}, and is in neither enum. */
+    /** NO_KOPS_UPDATE is added by {@code output.EtcdReport}, and is in neither enum. */
     private static final String PROBLEMS =
             """
 

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import output.Console;
+import output.HelpLayout;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-
-import report.Console;
-import report.HelpLayout;
 
 import scripts.PracticeCloud;
 import scripts.Scheduled;

@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.ReportCode;
-
 import org.junit.jupiter.api.Test;
 
 import practice.Cloud;
@@ -19,6 +15,10 @@ import runbooks.RunbookPage;
 
 import support.Checkout;
 import support.Harness;
+
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.nio.file.Files;
 import java.util.ArrayList;

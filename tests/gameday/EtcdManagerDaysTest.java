@@ -29,7 +29,7 @@ import practice.CommandRunner;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-import report.Console;
+import output.Console;
 import docs.RepositoryTest;
 import runbooks.RunbookShell;
 import scripts.GameDay;

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import report.Console;
+import output.Console;
 import docs.OutputExcerpt;
 import scripts.GameDay;
 import support.Checkout;

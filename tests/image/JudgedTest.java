@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import cluster.Content;
-import cluster.Problem;
-import cluster.Snapshot;
+import report.Problem;
+import account.Snapshot;
 import sets.SetProof;
 import sets.SnapshotSet;
 

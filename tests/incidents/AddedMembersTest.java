@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import account.VolumeSettings;
+
 import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.MemberSpec;
-import cluster.Membership;
 import cluster.PlannedChange;
-import cluster.Position;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.VolumeSettings;
+
+import history.Position;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import practice.World;
 import practice.Worlds;
 
+import report.Problem;
+
 import restore.Proposals;
 
 import sets.SetProof;
@@ -32,6 +34,8 @@ import steps.PlanningState;
 import steps.QuestionStep;
 import steps.RecoveryPlanner;
 import steps.Step;
+
+import tags.Membership;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.Facts;
-import cluster.Membership;
-import cluster.Position;
+
+import history.Position;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +28,8 @@ import steps.Step;
 
 import support.Harness;
 import support.RestoreFixture;
+
+import tags.Membership;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Reason;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
+
+import report.Problem;
 
 import restore.Restore;
 import restore.RestoreDecisionsTest;
@@ -26,6 +26,8 @@ import support.Harness;
 import support.RestoreFixture;
 import support.RestoreProxy;
 import support.TruthTable;
+
+import tags.Reason;
 
 import java.time.Instant;
 import java.util.ArrayList;

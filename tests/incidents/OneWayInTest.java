@@ -3,7 +3,6 @@ package incidents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import cluster.DecisionsTest;
-import cluster.Problem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +11,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import practice.World;
 import practice.Worlds;
+
+import report.Problem;
 
 import restore.RestoreDecisionsTest;
 

@@ -3,12 +3,13 @@ package incidents;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import account.VolumeSettings;
+
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.MemberSpec;
 import cluster.QuorumJudgement;
-import cluster.VolumeSettings;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,6 @@ package incidents;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import cluster.OwnTags;
-
 import org.junit.jupiter.api.Test;
 
 import practice.Cloud;
@@ -12,6 +10,8 @@ import practice.Worlds;
 
 import support.Harness;
 import support.RestoreFixture;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.List;

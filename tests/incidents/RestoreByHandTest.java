@@ -8,7 +8,6 @@ import aws.Connection;
 
 import cluster.Content;
 import cluster.Facts;
-import cluster.Membership;
 
 import ec2.Ec2Queries;
 
@@ -26,6 +25,8 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import tags.Membership;
 
 import tools.jackson.databind.JsonNode;
 

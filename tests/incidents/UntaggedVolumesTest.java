@@ -8,7 +8,6 @@ import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Membership;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 
@@ -24,6 +23,8 @@ import restore.Proposals;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import tags.Membership;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package inspect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import cluster.CopyOrder;
+import history.CopyOrder;
 
 import inspect.KnownCopies.Known;
 

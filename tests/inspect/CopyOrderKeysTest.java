@@ -2,9 +2,9 @@ package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import cluster.CopyOrder;
-
 import etcd.EtcdProgram;
+
+import history.CopyOrder;
 
 import inspect.ComparedPairs.Pair;
 import inspect.KnownCopies.Known;

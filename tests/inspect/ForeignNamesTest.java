@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import cluster.Writes;
-
 import data.MemberFiles;
 
 import etcd.LocalCluster;
+
+import history.Writes;
 
 import image.Copy;
 import image.FilePlace;

@@ -2,12 +2,12 @@ package inspect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import cluster.Position;
-
 import data.LocalRecords;
 import data.OpenedBackup;
 
 import etcd.EtcdProgram;
+
+import history.Position;
 
 import image.FilePlace;
 import image.Image;

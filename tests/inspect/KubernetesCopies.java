@@ -1,8 +1,8 @@
 package inspect;
 
-import cluster.Position;
-
 import etcd.EtcdProgram;
+
+import history.Position;
 
 import inspect.KnownCopies.Known;
 import inspect.KubernetesLoad.Ledger;

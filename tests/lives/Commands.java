@@ -1,25 +1,23 @@
 package lives;
 
+import account.Instance;
+import account.SnapshotRecord;
+import account.VolumeSettings;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
-import cluster.Instance;
 import cluster.MemberSpec;
-import cluster.Membership;
 import cluster.Plan;
 import cluster.PlannedChange;
-import cluster.Position;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Reason;
-import cluster.ReportCode;
-import cluster.Restores;
-import cluster.SnapshotRecord;
 import cluster.Unread;
-import cluster.VolumeSettings;
+
+import history.Position;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -41,6 +39,12 @@ import steps.NodeStep;
 import steps.QuestionStep;
 import steps.RecoveryPlanner;
 import steps.Step;
+
+import tags.Membership;
+import tags.OwnTags;
+import tags.ProblemCode;
+import tags.Reason;
+import tags.ReportCode;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,16 +132,16 @@ final class Commands {
     }
 
     private Facts ofEc2() {
-        List<cluster.Volume> volumes = new ArrayList<>();
+        List<account.Volume> volumes = new ArrayList<>();
         for (Volume v : account.volumes.values()) {
-            List<cluster.Volume.Attachment> attached =
+            List<account.Volume.Attachment> attached =
                     v.node.isEmpty()
                             ? List.of()
                             : List.of(
-                                    new cluster.Volume.Attachment(
+                                    new account.Volume.Attachment(
                                             v.node, v.device, "attached", v.attachedAt));
             volumes.add(
-                    new cluster.Volume(
+                    new account.Volume(
                             v.id,
                             v.state,
                             v.zone,
@@ -173,11 +177,11 @@ final class Commands {
                                 v.attachedAt));
             }
         }
-        Map<String, cluster.Snapshot> snapshots = new HashMap<>();
+        Map<String, account.Snapshot> snapshots = new HashMap<>();
         for (Snapshot s : account.traceable()) {
             snapshots.put(
                     s.id(),
-                    new cluster.Snapshot(
+                    new account.Snapshot(
                             s.id(),
                             s.volume(),
                             "completed",
@@ -204,7 +208,7 @@ final class Commands {
 
     private Map<String, Unread> denied(Facts facts) {
         Map<String, Unread> denied = new HashMap<>();
-        for (cluster.Volume volume : facts.volumes()) {
+        for (account.Volume volume : facts.volumes()) {
             if (newestOf(volume) != null) {
                 denied.put(volume.id(), Unread.DENIED);
             }
@@ -222,9 +226,9 @@ final class Commands {
         Map<String, Content> contents = new HashMap<>();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), etcds);
         for (EtcdCluster etcd : judged) {
-            Map<cluster.Volume, Snapshot> read = new LinkedHashMap<>();
-            Map<cluster.Volume, String> members = etcd.tagged();
-            for (cluster.Volume volume : members.keySet()) {
+            Map<account.Volume, Snapshot> read = new LinkedHashMap<>();
+            Map<account.Volume, String> members = etcd.tagged();
+            for (account.Volume volume : members.keySet()) {
                 Snapshot newest = newestOf(volume);
                 if (newest != null) {
                     read.put(volume, newest);
@@ -236,14 +240,14 @@ final class Commands {
                 Data data = snapshot.data();
                 Membership tagged = new Membership(etcd.etcd(), members.get(volume));
                 Content.Kind kind = kindOf(data, tagged, most, newest);
-                cluster.Snapshot seen = facts.snapshots().get(snapshot.id());
+                account.Snapshot seen = facts.snapshots().get(snapshot.id());
                 content(kind, data)
                         .of(volume, seen, facts, account.now)
                         .ifPresent(told -> contents.put(volume.id(), told));
             });
         }
         for (EtcdCluster etcd : judged) {
-            for (cluster.Volume volume : etcd.strays()) {
+            for (account.Volume volume : etcd.strays()) {
                 Snapshot newest = newestOf(volume);
                 if (newest == null || !newest.volume().equals(volume.id())) {
                     continue;
@@ -290,7 +294,7 @@ final class Commands {
                 Duration.ZERO);
     }
 
-    private Snapshot newestOf(cluster.Volume volume) {
+    private Snapshot newestOf(account.Volume volume) {
         Snapshot newest = null;
         for (Snapshot snapshot : account.snapshots.values()) {
             boolean isOf = snapshot.volume().equals(volume.id());
@@ -468,7 +472,7 @@ final class Commands {
             return carryOut(facts, now -> proposals.apply(now).ofNothing(etcds, member));
         }
         if (options.containsKey("--snapshot")) {
-            cluster.Snapshot one = facts.snapshots().get(options.get("--snapshot"));
+            account.Snapshot one = facts.snapshots().get(options.get("--snapshot"));
             return carryOut(facts, now -> proposals.apply(now).ofSnapshot(one, etcd, member));
         }
         String stageWord = options.getOrDefault("--stage", "quorum");
@@ -478,7 +482,7 @@ final class Commands {
                 options.containsKey("--set")
                         ? first.ofSet(options.get("--set"), etcds, stage)
                         : first.ofNewest(etcds, stage);
-        Optional<String> proposed = proposal.restore().map(it -> Restores.source(it.id()));
+        Optional<String> proposed = proposal.restore().map(it -> OwnTags.sourceOf(it.id()));
         String set = options.getOrDefault("--set", proposed.orElse(""));
         problems.addAll(first.givenUp(set));
         Set<String> named = new TreeSet<>();

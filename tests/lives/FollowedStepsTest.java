@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import cluster.OwnTags;
-
 import docs.RepositoryTest;
 
 import org.junit.jupiter.api.Tag;
@@ -22,6 +20,8 @@ import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
+
+import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.ArrayList;

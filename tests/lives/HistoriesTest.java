@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 import cluster.Content;
 import cluster.Facts;
 import cluster.Ledger;
-import cluster.Restores;
 import restore.TagFixes;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
@@ -34,8 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import practice.World;
 import practice.Worlds;
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+import tags.OwnTags;
+import tags.ProblemCode;
 import restore.Restore;
 import restore.Rollback;
 import sets.SetProof;
@@ -310,7 +310,7 @@ class HistoriesTest {
                 String begun = decision.refusals().stream().filter(p -> p.code().equals("DISCARD_BEGUN")).findFirst()
                         .orElseThrow().resource();
                 return rollBack(begun) ? restore(args)
-                        : restore("--set", Restores.source(begun), "--etcd", "main", "--discard-survivors");
+                        : restore("--set", OwnTags.sourceOf(begun), "--etcd", "main", "--discard-survivors");
             }
             if (!refusals.isEmpty()) {
                 return Optional.empty();

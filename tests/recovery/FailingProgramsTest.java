@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import cluster.Instance;
+import account.Instance;
+
 import cluster.VolumeHealth;
 
 import etcd.EtcdProgram;

@@ -2,12 +2,12 @@ package recovery;
 
 import static support.RestoreFixture.C;
 
-import cluster.OwnTags;
-
 import practice.World;
 import practice.Worlds;
 
 import support.MarkerShell;
+
+import tags.OwnTags;
 
 import java.lang.reflect.Field;
 import java.time.Instant;

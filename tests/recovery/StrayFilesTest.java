@@ -3,7 +3,7 @@ package recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import cluster.Instance;
+import account.Instance;
 
 import image.Image;
 import image.ImageFile;

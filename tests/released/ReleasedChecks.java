@@ -3,9 +3,9 @@ package released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import cluster.Problem;
-
 import practice.World;
+
+import report.Problem;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package released;
 
-import cluster.Problem;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import report.Problem;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

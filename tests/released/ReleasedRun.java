@@ -5,10 +5,11 @@ import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Problem;
 
 import practice.World;
 import practice.Worlds;
+
+import report.Problem;
 
 import restore.Restore.NewVolume;
 import restore.RestoreDecisionsTest;

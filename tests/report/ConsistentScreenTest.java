@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +12,8 @@ import practice.Worlds;
 
 import support.Harness;
 import support.RestoreFixture;
+
+import tags.ProblemCode;
 
 import java.time.InstantSource;
 import java.util.List;

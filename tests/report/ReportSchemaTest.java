@@ -3,15 +3,14 @@ package report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import support.Harness;
 import support.ReportSchema;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ObjectNode;
 

@@ -10,9 +10,11 @@ import html.JudgementPage;
 
 import org.junit.jupiter.api.Test;
 
-import picocli.CommandLine.Command;
+import output.Console;
+import output.EtcdReport;
+import output.RecoverySection.WayStep;
 
-import report.RecoverySection.WayStep;
+import picocli.CommandLine.Command;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -42,10 +44,10 @@ class ReportViewsTest {
     /** A command that finds what a test gives it. */
     @Command(name = "verify-quorum-volumes")
     private static final class Shown extends ReportingCommand {
-        private final Consumer<Report> found;
+        private final Consumer<EtcdReport> found;
         private String page = "";
 
-        private Shown(Consumer<Report> found) {
+        private Shown(Consumer<EtcdReport> found) {
             this.found = found;
         }
 
@@ -57,7 +59,7 @@ class ReportViewsTest {
         }
     }
 
-    private static String shown(String output, Consumer<Report> found) {
+    private static String shown(String output, Consumer<EtcdReport> found) {
         return run(new Shown(found), output);
     }
 

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import static support.RestoreFixture.C;
 
+import account.Volume;
+
 import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.Facts;
-import cluster.Volume;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,6 @@ package runbooks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-
 import docs.RepositoryTest;
 
 import org.junit.jupiter.api.Test;

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import practice.Worlds;
+import output.Console;
 
-import report.Console;
+import practice.Worlds;
 
 import support.Await;
 import support.Harness;

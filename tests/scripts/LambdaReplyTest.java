@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import output.Console;
+
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
 import process.Clock;
-
-import report.Console;
 
 import scripts.schedule.LambdaHandler;
 

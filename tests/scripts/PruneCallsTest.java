@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import output.Console;
+
 import practice.Cloud;
 import practice.World;
 import practice.Worlds;
-
-import report.Console;
 
 import support.Harness;
 import support.RestoreFixture;

@@ -4,25 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import account.Instance;
+import account.Snapshot;
+import account.Volume;
+
 import cluster.Content;
-import cluster.EtcdTag;
 import cluster.Facts;
 import cluster.Findings;
-import cluster.Generation;
-import cluster.Instance;
-import cluster.LiveTags;
-import cluster.Membership;
-import cluster.OwnTags;
-import cluster.Position;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.Volume;
+
+import history.Position;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import report.Problem;
 
 import restore.Proposals;
 
@@ -32,6 +30,12 @@ import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
 import cluster.MemberSpec;
-import cluster.VolumeSettings;
+import account.VolumeSettings;
 import store.BackupStore.Marker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-import cluster.Deleted;
+import account.Deleted;
 import cluster.Facts;
-import cluster.Snapshot;
+import account.Snapshot;
 import restore.TagFixes;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
@@ -21,11 +21,11 @@ import cluster.QuorumJudgement;
 import cluster.Verdict;
 import cluster.PlannedChange;
 import practice.Worlds;
-import cluster.Problem;
+import report.Problem;
 import restore.Restore;
 import restore.SpecComparison;
 import restore.VolumeSpec;
-import cluster.VolumeName;
+import tags.VolumeName;
 import sets.DeletedData;
 import inventory.Freshness;
 import sets.SetFindings;
@@ -37,9 +37,9 @@ import sets.SnapshotSets;
 import sets.SnapshotTags;
 import sets.Vacancies;
 import cluster.Clusters;
-import cluster.Generation;
-import cluster.Reader;
-import cluster.SnapshotRecord;
+import tags.Generation;
+import tags.Reader;
+import account.SnapshotRecord;
 import restore.RestoreDecisionsTest;
 
 /** All that the decisions say about an account, in lines that people can read and compare. */

@@ -24,7 +24,7 @@ import java.util.HashMap;
 import java.util.Optional;
 import practice.Cloud;
 import process.Clock;
-import report.Console;
+import output.Console;
 import scripts.CopySnapshots;
 import scripts.FixTags;
 import scripts.InspectSnapshot;

@@ -64,7 +64,7 @@ public final class SharedClasses {
         if (Files.isDirectory(Path.of(entry))) {
             return true;
         }
-        return Stream.of(SharedClasses.class, report.Console.class, VerifyQuorumVolumes.class)
+        return Stream.of(SharedClasses.class, output.Console.class, VerifyQuorumVolumes.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
                 .anyMatch(place -> new File(place).equals(new File(entry)));
     }

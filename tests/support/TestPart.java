@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 public enum TestPart {
     COMMANDS(
             Pace.PER_CORE,
-            "advice aws cluster command docs incidents released report restore scripts steps"
-                    + " store support"),
+            "advice aws cluster command docs history incidents output released report restore"
+                    + " scripts steps store support tags"),
     INSPECT(Pace.PER_CORE, "etcd image inspect GoBackCostTest RestoreObjectsTest"),
     SCHEDULE(
             Pace.PER_CORE,

@@ -17,23 +17,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-import cluster.Volume;
+import account.Volume;
 import cluster.VolumeHealth;
+import output.StatusSection;
 import tools.jackson.databind.JsonNode;
 import cluster.Facts;
 import restore.TagFixes;
 import cluster.EtcdCluster;
 import cluster.Findings;
 import cluster.QuorumJudgement;
-import cluster.Reason;
+import tags.Reason;
 import cluster.Verdict;
 import practice.Settings;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
-import cluster.Problem;
-import report.Outcome;
-import cluster.Generation;
+import report.Problem;
+import tags.Generation;
 
 /**
  * One row of the truth table: what the account holds, what verify-quorum-volumes must answer, and what fix-tags must do.
@@ -102,7 +102,7 @@ public final class TruthTableRow {
         assertEquals(says, said(judged.get("main")), name);
         assertTrue(events != Verdict.HEALTHY || said(judged.get("events")).isEmpty(), name);
         Verdict worst = all.stream().map(EtcdCluster::verdict).max(Comparator.naturalOrder()).orElseThrow();
-        assertEquals(exits, Outcome.of(worst).exitCode(), name);
+        assertEquals(exits, StatusSection.outcomeOf(worst).exitCode(), name);
         List<String> codes = Findings.of(all, Set.of(), facts).stream().map(Problem::code).toList();
         assertTrue(codes.containsAll(reasons()), name + codes);
     }

@@ -1,6 +1,6 @@
 package scripts.recovery.audit;
 
-import cluster.ProblemCode;
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.stream.Stream;

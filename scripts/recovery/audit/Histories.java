@@ -1,8 +1,9 @@
 package scripts.recovery.audit;
 
-import cluster.CopyOrder;
-import cluster.Trace;
-import cluster.Volume;
+import account.Trace;
+import account.Volume;
+
+import history.CopyOrder;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Observation;

@@ -1,10 +1,11 @@
 package scripts.recovery.audit;
 
+import account.MemberSnapshot;
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.MemberSnapshot;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;

@@ -1,7 +1,8 @@
 package scripts.recovery.audit;
 
-import cluster.CopyOrder;
-import cluster.Volume;
+import account.Volume;
+
+import history.CopyOrder;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;

@@ -1,13 +1,16 @@
 package scripts.recovery.audit;
 
+import account.Snapshot;
+
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
+
+import report.Problem;
 
 import scripts.recovery.state.Lead;
 
 import sets.DeletedData;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,15 @@
 package scripts.recovery.audit;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Content;
-import cluster.CopyOrder;
 import cluster.EtcdCluster;
-import cluster.Position;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import history.CopyOrder;
+import history.Position;
 
 import restore.RolledBackData;
 

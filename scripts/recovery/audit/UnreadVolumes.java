@@ -1,15 +1,17 @@
 package scripts.recovery.audit;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import report.Problem;
 
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Lead;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.VolumeRepair;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,16 @@
 package scripts.recovery.audit;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
 import sets.DeletedData;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package scripts.recovery.nodes;
 
-import process.Stop;
+import output.Launcher;
 
-import report.Launcher;
+import process.Stop;
 
 import java.io.File;
 import java.io.IOException;

@@ -6,8 +6,6 @@ import static scripts.recovery.nodes.NodeCommands.onNodes;
 
 import aws.Connection;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberDisk;
@@ -19,6 +17,8 @@ import scripts.recovery.state.VolumeUsers;
 import steps.NodeStep;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package scripts.recovery.nodes;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.Halt;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package scripts.recovery.nodes;
 
-import cluster.Instance;
+import account.Instance;
 
 import scripts.recovery.state.LockHolder;
 import scripts.recovery.state.Machine;

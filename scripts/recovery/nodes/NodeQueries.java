@@ -4,12 +4,12 @@ import static scripts.recovery.nodes.NodeCommands.call;
 import static scripts.recovery.nodes.NodeCommands.onNode;
 import static scripts.recovery.nodes.NodeCommands.repeatablyOnNode;
 
+import account.Instance;
+import account.Volume;
+
 import aws.Connection;
 
 import cluster.EtcdCluster;
-import cluster.Instance;
-import cluster.ProblemCode;
-import cluster.Volume;
 
 import ec2.Ec2Queries;
 
@@ -28,6 +28,8 @@ import scripts.recovery.state.Reported;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.Silence;
 import scripts.recovery.state.WalScan;
+
+import tags.ProblemCode;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,17 +1,20 @@
 package scripts.recovery.observe;
 
+import account.Snapshot;
+
 import aws.Connection;
 
 import cluster.Facts;
-import cluster.Position;
-import cluster.Problem;
-import cluster.Snapshot;
+
+import history.Position;
 
 import image.Inspected;
 import image.Inspection;
 import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
+
+import report.Problem;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;

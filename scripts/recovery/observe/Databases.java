@@ -20,7 +20,7 @@ import image.Revisions;
 import image.Revisions.Revision;
 import image.SnapshotReader;
 
-import report.Console;
+import output.Console;
 
 import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;

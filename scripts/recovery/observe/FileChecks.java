@@ -2,7 +2,7 @@ package scripts.recovery.observe;
 
 import aws.Connection;
 
-import report.Console;
+import output.Console;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.state.FileCheck;

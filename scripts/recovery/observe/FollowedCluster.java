@@ -1,16 +1,18 @@
 package scripts.recovery.observe;
 
+import account.Deleted;
+import account.Snapshot;
+import account.Volume;
+
 import aws.AwsFailure;
 
 import cluster.Clusters;
-import cluster.Deleted;
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Snapshot;
-import cluster.Volume;
 
 import ec2.ClusterSearch;
 import ec2.Ec2Queries;
+
+import tags.OwnTags;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package scripts.recovery.observe;
 
-import cluster.Problem;
+import report.Problem;
 
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;

@@ -1,12 +1,13 @@
 package scripts.recovery.observe;
 
-import cluster.LoggedEntry;
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.StoredKeys;
-import cluster.Writes;
+import account.Snapshot;
+import account.SnapshotRecord;
+
+import history.LoggedEntry;
+import history.Position;
+import history.RaftPosition;
+import history.StoredKeys;
+import history.Writes;
 
 import image.Copy;
 import image.DatabaseFile;

@@ -1,16 +1,15 @@
 package scripts.recovery.observe;
 
+import account.Instance;
+import account.Volume;
+
 import aws.Connection;
 
 import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Volume;
 
 import command.AwsSession;
 import command.ClusterState;
@@ -19,8 +18,10 @@ import command.RecycleBinCheck;
 
 import image.Inspection;
 
-import report.Console;
-import report.Report;
+import output.Console;
+import output.EtcdReport;
+
+import report.Problem;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.state.Comparison;
@@ -37,6 +38,8 @@ import sets.DeletedData;
 import store.BackupFindings;
 import store.BackupStore;
 import store.BackupStores;
+
+import tags.EtcdTag;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -147,7 +150,7 @@ public final class Observer {
 
     private Observation look(RecoveryRecord record, List<Problem> damagedRecords) {
         queries.expectSilence(knownSilent);
-        Report findings = new Report("recover", console.time());
+        EtcdReport findings = new EtcdReport("recover", console.time());
         ClusterStateLoader loader = template.reportingTo(findings);
         ClusterState state = read(loader);
         List<Instance> named = new ArrayList<>(state.facts().runningNodes(cluster));

@@ -2,9 +2,9 @@ package scripts.recovery.observe;
 
 import aws.AwsFailure;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.Halt;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
 package scripts.recovery.observe;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Volume;
 
 import restore.RecoveryPoints;
 

@@ -1,12 +1,12 @@
 package scripts.recovery.observe;
 
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.Writes;
-
 import data.JoinedData;
 import data.LocalRecords;
 import data.MemberFiles;
+
+import history.Position;
+import history.RaftPosition;
+import history.Writes;
 
 import image.DatabaseFile;
 import image.Flaw;

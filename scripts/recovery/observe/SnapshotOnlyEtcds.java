@@ -1,20 +1,24 @@
 package scripts.recovery.observe;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.QuorumJudgement;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.ValueForms;
 
 import command.ClusterState;
+
+import report.Problem;
 
 import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 
 import store.BackupStore;
+
+import tags.EtcdTag;
+import tags.ProblemCode;
+import tags.ValueForms;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +51,7 @@ record SnapshotOnlyEtcds(ClusterState state, List<Node> nodes) {
 
     /** kops writes a spec into each backup store. One that could not be read may have it. */
     private boolean isKnownToKops(String etcd) {
-        return QuorumJudgement.REQUIRED_ETCDS.contains(etcd)
+        return EtcdTag.REQUIRED_ETCDS.contains(etcd)
                 || state.facts().specified().containsKey(etcd)
                 || state.store().backupsOf(etcd).filter(SnapshotOnlyEtcds::isEmpty).isEmpty();
     }

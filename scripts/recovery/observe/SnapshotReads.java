@@ -1,15 +1,17 @@
 package scripts.recovery.observe;
 
+import account.Snapshot;
+
 import aws.AwsFailure;
 
 import cluster.Content;
-import cluster.ProblemCode;
-import cluster.Snapshot;
 
 import image.Inspected;
 import image.Inspection;
 
 import scripts.recovery.state.Halt;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.Collections;

@@ -1,7 +1,6 @@
 package scripts.recovery.observe;
 
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
 
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
@@ -10,6 +9,8 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.RecordFile;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.VolumeFiles;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,17 +1,19 @@
 package scripts.recovery.observe;
 
+import account.Instance;
+import account.Volume;
+
 import aws.AwsFailure;
 import aws.Connection;
 
-import cluster.Clusters;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Instance;
-import cluster.Volume;
 
 import software.amazon.awssdk.services.autoscaling.AutoScalingClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.SuspendedProcess;
+
+import tags.ClusterTags;
+import tags.EtcdTag;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,7 +46,7 @@ final class Terminations {
     List<Instance> among(Facts facts, String cluster, Consumer<String> unknown) {
         List<Instance> nodes =
                 facts.instances().values().stream()
-                        .filter(node -> Clusters.isNodeOf(cluster, node))
+                        .filter(node -> ClusterTags.isNodeOf(cluster, node))
                         .sorted(Comparator.comparing(Instance::id))
                         .toList();
         Set<String> leaving = new HashSet<>();

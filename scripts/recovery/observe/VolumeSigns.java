@@ -1,11 +1,11 @@
 package scripts.recovery.observe;
 
+import account.Volume;
+
 import aws.AwsFailure;
 
 import cluster.EtcdCluster;
-import cluster.EtcdTag;
 import cluster.Facts;
-import cluster.Volume;
 import cluster.VolumeHealth;
 
 import ec2.Ec2Queries;
@@ -14,6 +14,8 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.VolumeRepair;
+
+import tags.EtcdTag;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,6 @@
 package scripts.recovery.observe;
 
-import cluster.ProblemCode;
-import cluster.Snapshot;
+import account.Snapshot;
 
 import image.Inspected;
 import image.Member;
@@ -17,6 +16,8 @@ import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Switchover;
 import scripts.recovery.state.WalScan;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

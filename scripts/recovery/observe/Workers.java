@@ -1,13 +1,13 @@
 package scripts.recovery.observe;
 
-import aws.AwsFailure;
+import account.Instance;
 
-import cluster.Instance;
-import cluster.Problem;
-import cluster.ProblemCode;
+import aws.AwsFailure;
 
 import ec2.Ec2Queries;
 import ec2.Ec2Queries.NodeLogin;
+
+import report.Problem;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.state.Halt;
@@ -16,6 +16,8 @@ import scripts.recovery.state.Registration;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,14 @@
 package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
-import cluster.ProblemCode;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Set;

@@ -2,8 +2,8 @@ package scripts.recovery.plan;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
@@ -12,6 +12,8 @@ import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Collections;

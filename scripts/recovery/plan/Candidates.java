@@ -1,12 +1,14 @@
 package scripts.recovery.plan;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
 import cluster.Content;
-import cluster.CopyOrder;
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+
+import history.CopyOrder;
+import history.Position;
+import history.RaftPosition;
 
 import image.Log;
 

@@ -1,13 +1,13 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Rebuild;
 
 import sets.RecoveryPoint.DataLoss;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Confirmation;
@@ -18,6 +18,8 @@ import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

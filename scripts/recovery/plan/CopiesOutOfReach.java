@@ -1,10 +1,9 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import image.ClusterIdentity;
 import image.KubeSystem;
+
+import report.Problem;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.MemberDisk;
@@ -18,6 +17,8 @@ import sets.RecoveryPoint;
 import steps.Step;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,11 @@
 package scripts.recovery.plan;
 
-import cluster.Position;
-import cluster.RaftPosition;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Volume;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Volume;
+
+import history.Position;
+import history.RaftPosition;
 
 import image.Copy;
 import image.Inspected;

@@ -2,15 +2,17 @@ package scripts.recovery.plan;
 
 import cluster.CommandWords;
 import cluster.Plural;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import image.KeyCopy;
+
+import report.Problem;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

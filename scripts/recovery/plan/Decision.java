@@ -1,8 +1,5 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-import cluster.Reason;
-
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Commits;
 import scripts.recovery.state.DataCopy;
@@ -18,6 +15,9 @@ import scripts.recovery.state.Rebuild.Origin;
 import scripts.recovery.state.UnusableCopy;
 
 import steps.PlanningState;
+
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.List;

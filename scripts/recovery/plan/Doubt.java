@@ -1,9 +1,10 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
 
 import scripts.recovery.state.Halt;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.List;

@@ -1,13 +1,14 @@
 package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
-import cluster.ProblemCode;
 
 import scripts.recovery.state.Commits;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 
 import steps.Step;
+
+import tags.ProblemCode;
 
 import java.util.List;
 

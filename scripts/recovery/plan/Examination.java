@@ -1,6 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.Trace;
+import account.Trace;
 
 import scripts.recovery.audit.Audit;
 import scripts.recovery.audit.Inventory;

@@ -1,8 +1,8 @@
 package scripts.recovery.plan;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.audit.ListedCopy;
@@ -13,6 +13,8 @@ import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

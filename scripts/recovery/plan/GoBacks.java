@@ -1,9 +1,10 @@
 package scripts.recovery.plan;
 
+import account.SnapshotRecord;
+
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.SnapshotRecord;
+
+import report.Problem;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -17,6 +18,8 @@ import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint.DataLoss;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.Volume;
+import account.Volume;
 
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.MemberDisk;

@@ -1,6 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.Volume;
+import account.Volume;
 
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.DataCopy;

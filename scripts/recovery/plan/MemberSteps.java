@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import cluster.Reason;
-
 import restore.Proposal;
 
 import scripts.recovery.state.MemberDisk;
@@ -13,6 +11,8 @@ import scripts.recovery.state.Rebuild.Origin;
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.Step;
+
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.List;

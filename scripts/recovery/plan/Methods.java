@@ -1,10 +1,9 @@
 package scripts.recovery.plan;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.EtcdCluster;
-import cluster.OwnTags;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import image.EtcdVersion;
 
@@ -26,6 +25,9 @@ import sets.RecoveryPoint.DataLoss;
 
 import steps.PlanningState;
 import steps.RecoveryPlanner;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

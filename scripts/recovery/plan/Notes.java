@@ -1,9 +1,8 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
 import image.DatabaseFile;
+
+import report.Problem;
 
 import scripts.recovery.state.FailedLaunch;
 import scripts.recovery.state.Halt;
@@ -12,6 +11,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,14 @@
 package scripts.recovery.plan;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 
 import image.ClusterIdentity;
 import image.KubeSystem;
+
+import report.Problem;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.DataCopy;
@@ -18,6 +19,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

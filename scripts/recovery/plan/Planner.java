@@ -1,7 +1,8 @@
 package scripts.recovery.plan;
 
 import cluster.PlannedChange;
-import cluster.Problem;
+
+import report.Problem;
 
 import restore.Proposal;
 

@@ -1,7 +1,8 @@
 package scripts.recovery.plan;
 
-import cluster.CopyOrder;
-import cluster.Volume;
+import account.Volume;
+
+import history.CopyOrder;
 
 import scripts.recovery.audit.Histories;
 import scripts.recovery.state.DataCopy;

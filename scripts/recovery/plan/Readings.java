@@ -1,13 +1,15 @@
 package scripts.recovery.plan;
 
-import cluster.Position;
-import cluster.Problem;
-import cluster.Snapshot;
+import account.Snapshot;
+
+import history.Position;
 
 import image.Inspected;
 import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
+
+import report.Problem;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;

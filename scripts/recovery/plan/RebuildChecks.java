@@ -1,10 +1,10 @@
 package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import image.DatabaseFile;
+
+import report.Problem;
 
 import restore.Proposal;
 
@@ -20,6 +20,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

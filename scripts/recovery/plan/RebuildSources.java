@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-import cluster.Snapshot;
+import account.Snapshot;
 
 import image.ClusterIdentity;
 import image.Inspected;
@@ -26,6 +25,8 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package scripts.recovery.plan;
 
-import cluster.Snapshot;
-import cluster.Volume;
+import account.Snapshot;
+import account.Volume;
 
 import restore.Proposal;
 

@@ -1,7 +1,8 @@
 package scripts.recovery.plan;
 
 import cluster.Plan;
-import cluster.Problem;
+
+import report.Problem;
 
 import restore.InheritedTags;
 import restore.Proposal;

@@ -1,13 +1,13 @@
 package scripts.recovery.plan;
 
 import cluster.CommandWords;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import image.ClusterIdentity;
 import image.KeyCopy;
 import image.KubeSystem;
 import image.Revisions.Revision;
+
+import report.Problem;
 
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
@@ -19,6 +19,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
@@ -15,6 +14,8 @@ import scripts.recovery.state.StagedData;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

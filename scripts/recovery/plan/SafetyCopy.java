@@ -1,7 +1,8 @@
 package scripts.recovery.plan;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Volume;
 
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;

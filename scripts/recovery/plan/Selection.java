@@ -1,7 +1,8 @@
 package scripts.recovery.plan;
 
-import cluster.Problem;
-import cluster.RaftPosition;
+import history.RaftPosition;
+
+import report.Problem;
 
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.state.DataCopy;

@@ -2,8 +2,8 @@ package scripts.recovery.plan;
 
 import cluster.CommandWords;
 import cluster.Facts;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import restore.Proposals;
 
@@ -21,6 +21,8 @@ import steps.CommandStep;
 import steps.Step;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Observation;
@@ -12,6 +10,8 @@ import steps.CommandStep;
 import steps.NodeStep;
 import steps.QuestionStep;
 import steps.Step;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.HashSet;

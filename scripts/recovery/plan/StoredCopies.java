@@ -1,7 +1,7 @@
 package scripts.recovery.plan;
 
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import account.Snapshot;
+import account.SnapshotRecord;
 
 import restore.RolledBackData;
 

@@ -1,10 +1,12 @@
 package scripts.recovery.plan;
 
+import account.Snapshot;
+
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.RaftPosition;
-import cluster.Snapshot;
+
+import history.RaftPosition;
+
+import report.Problem;
 
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.audit.ListedCopy;
@@ -20,6 +22,8 @@ import steps.CommandStep;
 import steps.QuestionStep;
 import steps.Recovery;
 import steps.Step;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,12 +1,12 @@
 package scripts.recovery.plan;
 
-import cluster.Reason;
-
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Switchover;
+
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Collections;

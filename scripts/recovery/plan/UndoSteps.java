@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
@@ -13,6 +11,8 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.StagedData;
 import scripts.recovery.state.Switchover;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package scripts.recovery.plan;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

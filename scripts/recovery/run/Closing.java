@@ -1,8 +1,8 @@
 package scripts.recovery.run;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
+
+import report.Problem;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
@@ -14,6 +14,8 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

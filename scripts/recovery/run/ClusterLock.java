@@ -1,10 +1,8 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
+import output.TimeText;
 
 import process.Clock;
-
-import report.TimeText;
 
 import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.state.Check;
@@ -14,6 +12,8 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.LockHolder;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.time.Duration;

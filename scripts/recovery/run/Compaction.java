@@ -1,13 +1,13 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Rebuild;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;

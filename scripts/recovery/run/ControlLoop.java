@@ -1,10 +1,10 @@
 package scripts.recovery.run;
 
+import account.Volume;
+
 import aws.AwsFailure;
 
 import cluster.Plural;
-import cluster.ProblemCode;
-import cluster.Volume;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.observe.StoredRecords;
@@ -23,6 +23,8 @@ import scripts.recovery.state.RecoveryRecord.Status;
 import sets.SnapshotPlan;
 
 import steps.CommandStep;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,5 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Halt;
@@ -9,6 +7,8 @@ import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
 import cluster.VolumeHealth;
 
 import scripts.recovery.nodes.NodeActions;
@@ -15,6 +14,8 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.VolumeRepair;
 import scripts.recovery.state.VolumeRepair.Stage;
 import scripts.recovery.state.VolumeUsers;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,8 @@
 package scripts.recovery.run;
 
-import aws.AwsFailure;
+import account.Instance;
 
-import cluster.Instance;
-import cluster.ProblemCode;
+import aws.AwsFailure;
 
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
@@ -15,6 +14,8 @@ import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.ArrayList;

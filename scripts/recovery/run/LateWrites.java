@@ -1,7 +1,6 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-import cluster.RaftPosition;
+import history.RaftPosition;
 
 import image.Log;
 
@@ -12,6 +11,8 @@ import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
 import scripts.recovery.state.StagedData;
+
+import tags.ProblemCode;
 
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.Action;
 import scripts.recovery.state.FailedLaunch;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
 import scripts.recovery.state.Node;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

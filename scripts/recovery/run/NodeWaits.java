@@ -1,7 +1,5 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
@@ -10,6 +8,8 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth.Finding;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,16 +1,16 @@
 package scripts.recovery.run;
 
+import account.Volume;
+
 import aws.AwsFailure;
 
 import cluster.EtcdCluster;
-import cluster.OwnTags;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Volume;
 
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
+
+import report.Problem;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -39,6 +39,9 @@ import sets.SnapshotSets;
 import steps.Step;
 
 import store.BackupStore;
+
+import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.ArrayList;

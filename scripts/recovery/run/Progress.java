@@ -1,12 +1,12 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import process.Clock;
 import process.Stop;
 
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.state.Halt;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,6 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-import cluster.Snapshot;
+import account.Snapshot;
 
 import image.Inspected;
 
@@ -23,6 +22,8 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.util.Comparator;
 import java.util.List;

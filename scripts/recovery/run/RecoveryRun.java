@@ -1,14 +1,13 @@
 package scripts.recovery.run;
 
+import account.Instance;
+
 import aws.AwsFailure;
 
-import cluster.Clusters;
-import cluster.Instance;
-import cluster.ProblemCode;
+import output.ChangeSection.Change;
 
 import process.Clock;
 
-import report.ChangeSection.Change;
 import report.Report;
 
 import scripts.recovery.nodes.NodeActions;
@@ -31,6 +30,9 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.RecoveryRecord.Status;
+
+import tags.ClusterTags;
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,7 +147,7 @@ public final class RecoveryRun {
         String cluster = now().cluster();
         for (String id : record().isOpen() ? List.<String>of() : request.stopNodes()) {
             Instance node = now().facts().instances().get(id);
-            if (node == null || !Clusters.isNodeOf(cluster, node)) {
+            if (node == null || !ClusterTags.isNodeOf(cluster, node)) {
                 throw new Halt(
                         ProblemCode.CHECK_FAILED,
                         id + " is not a control-plane node of " + cluster + ".");

@@ -1,13 +1,13 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Observation;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package scripts.recovery.run;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+import account.Snapshot;
+import account.SnapshotRecord;
+
+import report.Problem;
 
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
@@ -12,6 +12,8 @@ import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Switchover;
+
+import tags.ProblemCode;
 
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
 package scripts.recovery.run;
 
-import cluster.Snapshot;
+import account.Snapshot;
+
 import cluster.VolumeHealth;
 
 import scripts.recovery.audit.ListedCopy;

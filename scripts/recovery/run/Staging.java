@@ -2,11 +2,11 @@ package scripts.recovery.run;
 
 import aws.Connection;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.RaftPosition;
+import history.RaftPosition;
 
 import image.Flaw;
+
+import report.Problem;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
@@ -27,6 +27,8 @@ import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.StagedData;
 import scripts.recovery.state.Switchover;
 import scripts.recovery.state.UnusableCopy;
+
+import tags.ProblemCode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

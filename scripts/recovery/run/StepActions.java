@@ -1,9 +1,8 @@
 package scripts.recovery.run;
 
 import cluster.EtcdCluster;
-import cluster.ProblemCode;
 
-import report.ChangeSection.Change;
+import output.ChangeSection.Change;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
@@ -19,6 +18,8 @@ import scripts.recovery.state.Rebuild;
 import steps.CommandStep;
 import steps.NodeStep;
 import steps.Step;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,6 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
-import report.Report;
+import output.EtcdReport;
 
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.EtcdVersions;
@@ -17,6 +15,8 @@ import scripts.recovery.state.StagedData;
 import scripts.recovery.state.Switchover;
 
 import sets.SnapshotSet;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ record Switches(
 
     /** The set leads back only if it has the intact members of exactly one etcd cluster. */
     void saveReplacedData(List<String> etcds) throws Halt {
-        Report report = volumes.startSet(etcds);
+        EtcdReport report = volumes.startSet(etcds);
         for (String etcd : etcds) {
             List<MemberDisk> intact = seen.now().disks(etcd, disk -> disk.is(Kind.MEMBER));
             for (MemberDisk disk : intact) {

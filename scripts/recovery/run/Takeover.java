@@ -1,12 +1,12 @@
 package scripts.recovery.run;
 
-import cluster.ProblemCode;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Rebuild;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

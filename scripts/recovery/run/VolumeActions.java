@@ -4,13 +4,14 @@ import aws.Connection;
 
 import cluster.Clusters;
 import cluster.PlannedChange;
-import cluster.Problem;
-import cluster.ProblemCode;
 
 import image.ClusterIdentity;
 
-import report.ChangeSection.Change;
+import output.ChangeSection.Change;
+import output.EtcdReport;
+
 import report.Outcome;
+import report.Problem;
 import report.Report;
 
 import restore.Proposal;
@@ -28,6 +29,8 @@ import sets.SnapshotSet;
 
 import steps.CommandStep;
 import steps.CommandStep.Command;
+
+import tags.ProblemCode;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +52,7 @@ public final class VolumeActions {
 
     /** Runs another command of etcd-ops in this process. */
     public interface Commands {
-        Report run(
+        EtcdReport run(
                 Command command,
                 List<String> arguments,
                 Optional<String> stateStore,
@@ -87,7 +90,7 @@ public final class VolumeActions {
         } else if (step instanceof CommandStep.Save) {
             awaitReads(startSet(List.of()).runId());
         } else {
-            Report report = run(step, List.of());
+            EtcdReport report = run(step, List.of());
             // An unread fact fails a check, but must not block a restore.
             if (!report.check().isConcluded() || report.outcome() == Outcome.INTERRUPTED) {
                 haltOn(report, FAILURES);
@@ -105,7 +108,7 @@ public final class VolumeActions {
             }
             announce(proposal);
         }
-        List<Supplier<Report>> running = new ArrayList<>();
+        List<Supplier<EtcdReport>> running = new ArrayList<>();
         for (Proposal proposal : proposals) {
             List<String> options = options(proposal);
             options.add(GuardOverride.FOR_REBUILD.option());
@@ -113,7 +116,7 @@ public final class VolumeActions {
                     Connection.beside(
                             () -> run(new CommandStep.Change(proposal, false, "", 0), options)));
         }
-        for (Report report : running.stream().map(Supplier::get).toList()) {
+        for (EtcdReport report : running.stream().map(Supplier::get).toList()) {
             finish(report);
         }
     }
@@ -133,10 +136,10 @@ public final class VolumeActions {
      *
      * @param etcds empty for all
      */
-    Report startSet(List<String> etcds) throws Halt {
+    EtcdReport startSet(List<String> etcds) throws Halt {
         List<String> options = new ArrayList<>(List.of("--no-wait"));
         etcds.forEach(etcd -> options.add("--etcd=" + etcd));
-        Report report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
+        EtcdReport report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
         haltOn(report, FAILURES);
         seen.record().startedSet(report.runId());
         for (SnapshotSet set : report.sets().all()) {
@@ -189,7 +192,7 @@ public final class VolumeActions {
         return options;
     }
 
-    private List<PlannedChange> finish(Report report) throws Halt {
+    private List<PlannedChange> finish(EtcdReport report) throws Halt {
         report.problems().stream()
                 .filter(VolumeActions::needsFollowUp)
                 .forEach(seen.record()::followUp);
@@ -206,7 +209,7 @@ public final class VolumeActions {
         return problem.is(ProblemCode.LABELS_LEFT_OUT);
     }
 
-    private static void haltOn(Report report, Set<Outcome> outcomes) throws Halt {
+    private static void haltOn(EtcdReport report, Set<Outcome> outcomes) throws Halt {
         if (outcomes.contains(report.outcome())) {
             // The report also lists the outage itself, which is not why the step has failed.
             Optional<Problem> ofAws =
@@ -218,7 +221,7 @@ public final class VolumeActions {
     }
 
     /** The steps of recover have neither option, so only a workaround does. */
-    private static Optional<String> workaround(Report report) {
+    private static Optional<String> workaround(EtcdReport report) {
         return report.next().stream()
                 .filter(line -> line.contains(" --volume-type ") || line.contains(" --kms-key "))
                 .findFirst();
@@ -231,7 +234,7 @@ public final class VolumeActions {
         return isOfAws && problem.severity() == Problem.Severity.ERROR;
     }
 
-    private static List<PlannedChange> done(Report report) {
+    private static List<PlannedChange> done(EtcdReport report) {
         List<PlannedChange> done = new ArrayList<>();
         for (Change c : report.changes().all()) {
             boolean isOfVolume = Set.of("create_volume", "tag", "untag").contains(c.action());
@@ -251,7 +254,7 @@ public final class VolumeActions {
         return done;
     }
 
-    private Report run(CommandStep step, List<String> options) {
+    private EtcdReport run(CommandStep step, List<String> options) {
         String file =
                 "%s-%d-%s.json"
                         .formatted(
@@ -263,7 +266,7 @@ public final class VolumeActions {
         arguments.addAll(List.of("--report", evidence.folder().resolve(file).toString()));
         PrintStream stderr =
                 new PrintStream(new Lines(progress::detail), true, StandardCharsets.UTF_8);
-        Report report =
+        EtcdReport report =
                 tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
         changes.addAll(report.changes().all());
         return report;

@@ -1,17 +1,21 @@
 package scripts.recovery.state;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
-import cluster.Volume;
+import cluster.Findings;
 import cluster.VolumeHealth;
 
 import image.DatabaseFile.Alarm;
 
-import report.Launcher;
+import output.Launcher;
+
+import report.Problem;
 
 import scripts.recovery.state.MemberHealth.Finding;
+
+import tags.ProblemCode;
+import tags.Reason;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,7 +38,7 @@ public final class Causes {
         FailedVolume.in(now).forEach(failed -> findings.add(failed.finding()));
         for (EtcdCluster etcd : now.etcds()) {
             warnings.addAll(outdatedStatuses(etcd, now));
-            warnings.addAll(VolumeHealth.degraded(etcd, now.facts()));
+            warnings.addAll(Findings.degraded(etcd, now.facts()));
             warnings.addAll(strangers(now.commits(etcd.etcd())));
             List<MemberHealth> members = members(etcd, now);
             diagnose(etcd, members, now);

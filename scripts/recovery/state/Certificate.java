@@ -1,6 +1,6 @@
 package scripts.recovery.state;
 
-import report.TimeText;
+import output.TimeText;
 
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;

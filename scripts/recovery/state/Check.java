@@ -1,7 +1,8 @@
 package scripts.recovery.state;
 
-import cluster.Problem;
-import cluster.ProblemCode;
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.util.List;
 

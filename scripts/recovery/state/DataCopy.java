@@ -1,17 +1,20 @@
 package scripts.recovery.state;
 
-import cluster.CopyOrder;
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
+import account.Volume;
+
 import cluster.Facts;
-import cluster.Position;
-import cluster.ProblemCode;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
-import cluster.Trace;
-import cluster.Volume;
+
+import history.CopyOrder;
+import history.Position;
 
 import restore.RolledBackData;
 
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,11 @@
 package scripts.recovery.state;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Facts;
-import cluster.RaftPosition;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
+
+import history.RaftPosition;
 
 import sets.RecoveryPoint.DataLoss;
 

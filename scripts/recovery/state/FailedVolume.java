@@ -1,10 +1,10 @@
 package scripts.recovery.state;
 
+import account.Snapshot;
+import account.Volume;
+
 import cluster.Content;
 import cluster.EtcdCluster;
-import cluster.Reason;
-import cluster.Snapshot;
-import cluster.Volume;
 import cluster.VolumeHealth;
 
 import image.ClusterIdentity;
@@ -13,6 +13,8 @@ import restore.Proposal;
 import restore.Proposals;
 
 import store.BackupStore;
+
+import tags.Reason;
 
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,10 @@
 package scripts.recovery.state;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Reason;
-import cluster.Volume;
+
+import tags.Reason;
 
 import java.util.EnumSet;
 import java.util.List;

@@ -1,11 +1,14 @@
 package scripts.recovery.state;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Volume;
+import account.Volume;
+
 import cluster.VolumeHealth;
 
 import image.DatabaseFile.Alarm;
+
+import report.Problem;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.util.ArrayList;

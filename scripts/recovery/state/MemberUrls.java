@@ -1,7 +1,8 @@
 package scripts.recovery.state;
 
 import cluster.EtcdCluster;
-import cluster.ProblemCode;
+
+import tags.ProblemCode;
 
 import java.util.List;
 import java.util.Optional;

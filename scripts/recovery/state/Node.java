@@ -1,8 +1,9 @@
 package scripts.recovery.state;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Instance;
-import cluster.Volume;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,15 @@
 package scripts.recovery.state;
 
+import account.Instance;
+import account.Volume;
+
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Generation;
-import cluster.Instance;
-import cluster.Problem;
 import cluster.QuorumJudgement;
-import cluster.Volume;
 import cluster.VolumeHealth;
+
+import report.Problem;
 
 import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
@@ -18,6 +19,9 @@ import sets.DeletedData;
 import sets.SetProof;
 
 import store.BackupStore;
+
+import tags.ClusterTags;
+import tags.Generation;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -248,7 +252,7 @@ public record Observation(
     public List<String> holders(EtcdCluster etcd) {
         return etcd.members().stream()
                 .flatMap(member -> volumeOf(etcd.etcd(), member).flatMap(facts::holderOf).stream())
-                .filter(node -> Clusters.isNodeOf(cluster, node) && node.isRunning())
+                .filter(node -> ClusterTags.isNodeOf(cluster, node) && node.isRunning())
                 .map(Instance::id)
                 .toList();
     }

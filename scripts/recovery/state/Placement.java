@@ -1,7 +1,8 @@
 package scripts.recovery.state;
 
+import account.Volume;
+
 import cluster.EtcdCluster;
-import cluster.Volume;
 
 import java.util.ArrayList;
 import java.util.Comparator;

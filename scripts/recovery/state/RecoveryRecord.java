@@ -1,7 +1,8 @@
 package scripts.recovery.state;
 
-import cluster.Problem;
-import cluster.Snapshot;
+import account.Snapshot;
+
+import report.Problem;
 
 import sets.RecoveryPoint.DataLoss;
 

@@ -1,6 +1,6 @@
 package scripts.recovery.state;
 
-import cluster.ProblemCode;
+import tags.ProblemCode;
 
 import java.util.Optional;
 import java.util.function.Predicate;

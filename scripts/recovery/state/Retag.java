@@ -1,10 +1,12 @@
 package scripts.recovery.state;
 
-import cluster.EtcdTag;
+import account.Volume;
+
 import cluster.Facts;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
-import cluster.Volume;
+
+import tags.EtcdTag;
 
 import java.util.ArrayList;
 import java.util.List;

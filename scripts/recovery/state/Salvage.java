@@ -2,7 +2,7 @@ package scripts.recovery.state;
 
 import cluster.Plural;
 
-import report.TimeText;
+import output.TimeText;
 
 import java.time.Instant;
 

@@ -1,6 +1,6 @@
 package scripts.recovery.state;
 
-import cluster.RaftPosition;
+import history.RaftPosition;
 
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package scripts.recovery.state;
 
-import cluster.ProblemCode;
-
 import image.Flaw;
+
+import tags.ProblemCode;
 
 /**
  * Why a copy of the data cannot be restored, however often it is tried. Only this lets a plan use

@@ -1,8 +1,9 @@
 package scripts.recovery.state;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+
 import cluster.Facts;
-import cluster.Snapshot;
-import cluster.SnapshotRecord;
 import cluster.VolumeHealth;
 
 import java.util.ArrayList;

@@ -4,17 +4,17 @@ import aws.AwsFailure;
 
 import cluster.CommandWords;
 import cluster.Ledger;
-import cluster.Problem;
-import cluster.ProblemCode;
 import cluster.Restores;
 
 import command.AwsErrors;
 import command.CommandLines;
 
-import report.Console;
+import output.Console;
+import output.Launcher;
+
 import report.Foreseen;
-import report.Launcher;
 import report.Outcome;
+import report.Problem;
 import report.Report;
 
 import restore.Rollback;
@@ -43,6 +43,8 @@ import scripts.recovery.state.VolumeUsers;
 import sets.RecoveryPoint;
 
 import steps.RecoverySteps;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package scripts.recovery.view;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
+import report.Problem;
 import report.Row;
 import report.Rows;
 
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.MemberHealth.Finding;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ArrayNode;
 

@@ -1,11 +1,12 @@
 package scripts.recovery.view;
 
-import cluster.Position;
+import history.Position;
+
+import output.TimeText;
 
 import report.Report;
 import report.Row;
 import report.Rows;
-import report.TimeText;
 import report.Tone;
 
 import scripts.recovery.audit.ListedCopy;

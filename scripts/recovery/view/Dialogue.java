@@ -4,13 +4,12 @@ import aws.AwsFailure;
 
 import change.PlanOptions;
 
-import cluster.ProblemCode;
-
 import command.Context;
+
+import output.EtcdReport;
 
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
 import report.TerminalText;
 
 import scripts.recovery.plan.Stakes;
@@ -20,6 +19,8 @@ import scripts.recovery.state.Halt;
 import steps.RecoverySteps;
 
 import store.BackupStores;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ObjectNode;
 
@@ -92,7 +93,7 @@ public final class Dialogue {
         return shownPlan.isPresent() && !recovery.isApplying();
     }
 
-    private void describe(Report report) {
+    private void describe(EtcdReport report) {
         new RecoverReport(recovery).describe(report, new RecoverySteps(ops), stores.again());
     }
 
@@ -125,7 +126,7 @@ public final class Dialogue {
     }
 
     private String renderedPlan() {
-        Report preview = ops.scratchReport();
+        EtcdReport preview = ops.scratchReport();
         preview.where(ops.report().account(), ops.report().region(), ops.report().cluster());
         describe(preview);
         preview.end(Outcome.PLANNED, ops.console().time());

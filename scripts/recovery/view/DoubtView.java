@@ -1,13 +1,13 @@
 package scripts.recovery.view;
 
-import cluster.Problem;
-import cluster.ProblemCode;
-
+import report.Problem;
 import report.Row;
 import report.Rows;
 
 import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.RecoveryPlan;
+
+import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;

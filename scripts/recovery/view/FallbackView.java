@@ -1,9 +1,9 @@
 package scripts.recovery.view;
 
-import cluster.Problem;
+import output.TimeText;
 
+import report.Problem;
 import report.Row;
-import report.TimeText;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;

@@ -1,8 +1,8 @@
 package scripts.recovery.view;
 
 import cluster.Plural;
-import cluster.Problem;
 
+import report.Problem;
 import report.Report;
 import report.Row;
 import report.Rows;

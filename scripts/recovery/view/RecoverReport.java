@@ -1,14 +1,14 @@
 package scripts.recovery.view;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
-import cluster.Reason;
 import cluster.VolumeHealth;
 import cluster.VolumeSummary;
 
 import command.CommandLines;
 
+import output.EtcdReport;
+
+import report.Problem;
 import report.Report;
 
 import scripts.recovery.observe.Workers;
@@ -36,6 +36,9 @@ import steps.RecoverySteps;
 
 import store.BackupStore;
 
+import tags.ProblemCode;
+import tags.Reason;
+
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -53,7 +56,7 @@ public record RecoverReport(RecoveryRun run) {
     /**
      * @param store the options that name the state store again
      */
-    public void describe(Report report, RecoverySteps steps, List<String> store) {
+    public void describe(EtcdReport report, RecoverySteps steps, List<String> store) {
         RecoveryPlan plan = run.plan();
         Observation now = plan.now();
         Strategy strategy = plan.strategy();

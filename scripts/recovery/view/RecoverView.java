@@ -1,14 +1,15 @@
 package scripts.recovery.view;
 
 import cluster.EtcdCluster;
-import cluster.Problem;
-import cluster.ProblemCode;
 
-import report.Console;
+import output.Console;
+import output.EtcdReport;
+import output.ReportView;
+import output.StatusSection;
+
 import report.Foreseen;
 import report.Outcome;
-import report.Report;
-import report.ReportView;
+import report.Problem;
 import report.Row;
 import report.RowText;
 import report.Rows;
@@ -24,6 +25,8 @@ import scripts.recovery.state.Check;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
+
+import tags.ProblemCode;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -41,9 +44,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     private static final String S3_BACKUP = "S3 backup";
 
     /** Everything above the next commands. */
-    public void printState(Report report, PrintWriter out) {
+    public void printState(EtcdReport report, PrintWriter out) {
         RowText text = new RowText(out, console.hasColour(), console.width());
-        text.headline(report);
+        text.headline(ReportView.headline(report));
         blocks(report).forEach(text::print);
         // A terminal shows the end of the text: the reason for a refusal, and otherwise the plan.
         boolean isRefused = failure.isPresent() && !run.isApplying() && !needsConfirmation();
@@ -69,7 +72,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
                 .isPresent();
     }
 
-    private List<Rows> plan(Report report) {
+    private List<Rows> plan(EtcdReport report) {
         if (!showsPlan()) {
             return List.of();
         }
@@ -80,12 +83,12 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         return blocks;
     }
 
-    private boolean hasStopped(Report report) {
+    private boolean hasStopped(EtcdReport report) {
         return run.isApplying() && report.outcome() != Outcome.DONE;
     }
 
     /** The rows of the recovery points that have such a label. */
-    private List<Rows> points(Report report, Predicate<String> isShown) {
+    private List<Rows> points(EtcdReport report, Predicate<String> isShown) {
         List<Rows> all = new ReportView(report, false).first();
         if (all.isEmpty()) {
             all = List.of(labelled("Data loss", lossWithoutRecoveryPoint()));
@@ -104,7 +107,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         return isShared ? List.of(new Rows("", shown.get(0).rows())) : shown;
     }
 
-    public void printNext(Report report, PrintWriter out) {
+    public void printNext(EtcdReport report, PrintWriter out) {
         List<String> next = new ArrayList<>(report.next());
         next.removeAll(report.undo());
         List<Row> undo = report.undo().stream().map(Row::line).toList();
@@ -122,7 +125,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         }
     }
 
-    private List<Rows> blocks(Report report) {
+    private List<Rows> blocks(EtcdReport report) {
         RecoveryPlan plan = run.plan();
         boolean hasWork = run.isApplying() || plan.hasWork();
         ReportView common = new ReportView(report, false);
@@ -169,7 +172,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     }
 
     /** Those that no other block shows. */
-    private List<Rows> problems(Report report) {
+    private List<Rows> problems(EtcdReport report) {
         Optional<Problem> last = failure.filter(any -> hasStopped(report)).map(Foreseen::problem);
         Predicate<Problem> isShown = new CauseView(run.plan().causes())::shows;
         isShown =
@@ -225,7 +228,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
                             : "%d/%d usable volumes (%d needed)"
                                     .formatted(
                                             etcd.counted(), etcd.members().size(), etcd.quorum());
-            Row head = Row.of(etcd.etcd()).and(Tone.of(etcd.verdict()), volumes);
+            Row head =
+                    Row.of(etcd.etcd())
+                            .and(Tone.of(StatusSection.outcomeOf(etcd.verdict())), volumes);
             if (!causes.isEmpty() && !causes.concern(etcd) && !run.now().silent().contains(etcd)) {
                 blocks.add(new Rows("", List.of(head.and("serving"))));
                 continue;
@@ -296,7 +301,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
     }
 
     /** What a run that has taken steps leaves behind. */
-    private Rows result(Report report) {
+    private Rows result(EtcdReport report) {
         List<Row> rows = new ArrayList<>();
         List<String> revisions = new ArrayList<>();
         for (EtcdCluster etcd : run.now().etcds()) {

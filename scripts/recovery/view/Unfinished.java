@@ -1,15 +1,16 @@
 package scripts.recovery.view;
 
-import cluster.Problem;
-import cluster.ProblemCode;
+import output.TimeText;
 
-import report.TimeText;
+import report.Problem;
 
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.RecoveryRecord.Status;
 import scripts.recovery.state.Switchover;
+
+import tags.ProblemCode;
 
 import tools.jackson.databind.node.ObjectNode;
 

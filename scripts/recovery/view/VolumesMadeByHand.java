@@ -1,14 +1,17 @@
 package scripts.recovery.view;
 
+import account.Volume;
+
 import cluster.Facts;
-import cluster.OwnTags;
-import cluster.Problem;
-import cluster.Volume;
+
+import report.Problem;
 
 import restore.SpecComparison;
 
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
+
+import tags.OwnTags;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package scripts.recovery.view;
 
-import cluster.Snapshot;
+import account.Snapshot;
 
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Observation;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import report.Console;
+import output.Console;
 
 /** A game day as text: the verdict first, then the proof, then the steps with their times. */
 public final class DayTable {

@@ -1,0 +1,155 @@
+package output;
+
+import report.Outcome;
+import report.Problem;
+
+import tags.ProblemCode;
+import tags.Reason;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Chooses the problems that a screen shows, and their order if it is too short for all. */
+record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
+    /** Each of these needs its own remedy, or etcd-manager discards the data at its start. */
+    private static final ProblemCode[] OF_EACH_STORE = {
+        ProblemCode.MARKER_MISSING, ProblemCode.MARKER_EMPTY, ProblemCode.COMMAND_WAITING
+    };
+
+    /** These say which data a volume has. The recovery steps deal with them. */
+    private static final Reason.Code[] OF_VOLUME_DATA = {
+        Reason.Code.BEHIND_QUORUM,
+        Reason.Code.BLANK_SUSPECT,
+        Reason.Code.RECORD_MISMATCH,
+        Reason.Code.UNTAGGED
+    };
+
+    /** These say where the latest data is, or how it can still be lost. */
+    private static final ProblemCode[] OF_LATEST_DATA = {
+        ProblemCode.START_ORDER,
+        ProblemCode.IN_RECYCLE_BIN,
+        ProblemCode.KEY_UNUSABLE,
+        ProblemCode.ENCRYPTION_DIFFERS,
+        ProblemCode.MADE_ANEW,
+        ProblemCode.NEWEST_SET,
+        ProblemCode.NEWEST_WAY_BACK
+    };
+
+    private static final List<Reason.Code> OF_WRONG_TAGS =
+            List.of(
+                    Reason.Code.TAG_MISSING,
+                    Reason.Code.TAG_WRONG_VALUE,
+                    Reason.Code.MEMBER_NOT_IN_LIST,
+                    Reason.Code.ETCD_TAG_MALFORMED);
+
+    /** The order of findings on a shortened screen. Only the last kind may be omitted. */
+    private enum Urgency {
+        REFUSAL,
+        DATA,
+        FIRST_ERROR,
+        OTHER
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>(report.problems());
+        report.danger().ifPresent(problems::remove);
+        problems.removeIf(p -> p.is(ProblemCode.SET_KEPT)); // The retention table shows these.
+        problems.removeIf(problem -> !isVerbose && isSaidElsewhere(problem));
+        problems.removeIf(problem -> !isVerbose && isRoutine(problem));
+        return problems;
+    }
+
+    /** A step that restores names its recovery point, and says if an S3 backup is newer. */
+    private boolean isRoutine(Problem problem) {
+        if (problem.is(ProblemCode.NEWEST_WAY_BACK)) {
+            return report.recovery().steps().stream().anyMatch(step -> !step.recovery().isEmpty());
+        }
+        return problem.is(ProblemCode.BACKUPS) && problem.severity() == Problem.Severity.NOTE;
+    }
+
+    private boolean isSaidElsewhere(Problem problem) {
+        if (problem.is(Reason.Code.DUPLICATE_NAME)) {
+            return report.problems().stream()
+                    .filter(other -> other.is(Reason.Code.DUPLICATE_MEMBER))
+                    .anyMatch(other -> other.resource().contains(problem.resource()));
+        }
+        if (problem.is(ProblemCode.OVERRIDDEN) && !problem.resource().isEmpty()) {
+            // The row "Data loss" names each member whose volume is discarded.
+            return isShort && !report.recovery().points().isEmpty();
+        }
+        if (isOfWrongTag(problem) && report.command().equals("fix-tags")) {
+            return report.outcome() != Outcome.REFUSED && isRepaired(problem.resource());
+        }
+        // The member's own line says that it has no volume.
+        return problem.is(Reason.Code.NO_VOLUME);
+    }
+
+    private static boolean isOfWrongTag(Problem problem) {
+        return OF_WRONG_TAGS.stream().anyMatch(code -> code.name().equals(problem.id()));
+    }
+
+    /** Whether the changes show the volume's tags, or a warning says that they come later. */
+    private boolean isRepaired(String volume) {
+        return report.changes().all().stream().anyMatch(change -> change.resource().equals(volume))
+                || report.problems().stream()
+                        .filter(other -> other.is(ProblemCode.START_ORDER))
+                        .anyMatch(other -> other.resource().equals(volume));
+    }
+
+    /** Whether it is only named: it is said each time, or of changes that were refused. */
+    private boolean isMinor(Problem problem) {
+        if (problem.is(ProblemCode.OVERRIDDEN)) {
+            return report.outcome() == Outcome.REFUSED;
+        }
+        boolean isOfManyClusters = report.clusters().size() > 1;
+        boolean isGeneral = isOfManyClusters || isShort && problem.resource().isEmpty();
+        return isGeneral && problem.severity() == Problem.Severity.NOTE;
+    }
+
+    /** Groups these problems, without the minor ones. */
+    List<Finding> findings(List<Problem> problems) {
+        return Finding.group(
+                problems.stream().filter(each -> isVerbose || !isMinor(each)).toList());
+    }
+
+    /** The essential findings, and one finding each for this many other codes. */
+    List<Finding> mostUrgent(int otherCodes) {
+        List<Finding> findings = new ArrayList<>(findings(problems()));
+        Comparator<Finding> byUrgency = Comparator.comparing(this::urgency);
+        findings.sort(byUrgency.thenComparing(finding -> finding.first().severity()));
+        Set<String> codes = new HashSet<>();
+        List<Finding> shown = new ArrayList<>();
+        int room = otherCodes;
+        for (Finding finding : findings) {
+            Problem first = finding.first();
+            boolean isNew = codes.add(first.code()) || first.is(OF_EACH_STORE);
+            if (isNew && urgency(finding) != Urgency.OTHER) {
+                shown.add(finding);
+            } else if (isNew && room > 0) {
+                shown.add(finding);
+                room--;
+            }
+        }
+        return shown;
+    }
+
+    private Urgency urgency(Finding finding) {
+        Problem first = finding.first();
+        // The first error of a check is often only a missing tag.
+        boolean isCause = report.cause().filter(finding.problems()::contains).isPresent();
+        if (isCause && report.outcome() == Outcome.REFUSED) {
+            return Urgency.REFUSAL;
+        }
+        if (first.is(OF_EACH_STORE) || first.is(OF_VOLUME_DATA) || first.is(OF_LATEST_DATA)) {
+            return Urgency.DATA;
+        }
+        return isCause ? Urgency.FIRST_ERROR : Urgency.OTHER;
+    }
+
+    boolean isOfVolumeData(Finding finding) {
+        return urgency(finding) == Urgency.DATA && finding.first().is(OF_VOLUME_DATA);
+    }
+}
