@@ -131,11 +131,7 @@ public record Trace(Volume volume, Membership of, String createdBy, Step step, S
 
     /** Ignores Name, which staged and retired volumes have too. */
     public boolean hasDiscoveryTag() {
-        for (String key : volume.tags().keySet()) {
-            if (LiveTags.isLive(key) && !key.equals(LiveTags.NAME)) {
-                return true;
-            }
-        }
-        return false;
+        return volume.tags().keySet().stream()
+                .anyMatch(key -> LiveTags.isLive(key) && !key.equals(LiveTags.NAME));
     }
 }

@@ -222,7 +222,7 @@ public final class Clusters {
         if (recorded.stream().anyMatch(SnapshotRecord::isOwn)) {
             recorded.removeIf(snapshot -> !SnapshotRecord.isOwn(snapshot) && !isOfEvents(snapshot));
         }
-        Instant newest = recorded.stream().map(Snapshot::startAt).max(Comparator.naturalOrder()).orElse(Instant.MIN);
+        Instant newest = Times.latest(recorded, Snapshot::startAt).orElse(Instant.MIN);
         Set<String> etcds = new TreeSet<>();
         for (Snapshot snapshot : recorded) {
             boolean isRecent = snapshot.startAt().plus(SnapshotRecord.SETTLED).isAfter(newest);
@@ -390,13 +390,8 @@ public final class Clusters {
      * wrote to the volume, and no node could since: the nodes are in other zones, and were there before.
      */
     public static boolean holdsAll(Facts facts, String cluster, Snapshot snapshot, Volume volume) {
-        for (Instance node : facts.instances().values()) {
-            boolean isLater = node.launchedAt().isAfter(snapshot.startAt()) || node.zone().equals(volume.zone());
-            if (node.isThere() && ClusterTags.isNodeOf(cluster, node) && isLater) {
-                return false;
-            }
-        }
-        return volume.attachedTo().isEmpty() && SnapshotRecord.isOfVolumeAtRest(snapshot, volume);
+        return volume.isFree() && SnapshotRecord.isOfVolumeAtRest(snapshot, volume) && facts.nodes(cluster).stream()
+                .noneMatch(node -> node.launchedAt().isAfter(snapshot.startAt()) || node.zone().equals(volume.zone()));
     }
 
     /** The ids of all volumes and nodes that are still there of a kops cluster, whatever they are for. */

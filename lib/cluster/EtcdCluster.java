@@ -89,12 +89,9 @@ public record EtcdCluster(
 
         /** Whether it is a member's volume, and nothing speaks against it that tags cannot fix. */
         private boolean lacksOnlyTags() {
-            boolean isWhole = true;
-            for (Reason reason : reasons) {
-                isWhole &= reason.code().tags() == Reason.Tags.MEND;
-                isWhole &= reason.code().data() != Reason.Data.NONE;
-            }
-            return isWhole && !member.isEmpty();
+            return !member.isEmpty()
+                    && reasons.stream().allMatch(r -> r.code().tags() == Reason.Tags.MEND)
+                    && reasons.stream().noneMatch(r -> r.code().data() == Reason.Data.NONE);
         }
 
         /** Whether its etcd tag has a value that kops would not have written. */
@@ -149,11 +146,8 @@ public record EtcdCluster(
          * 1.36, pkg/model/components/etcdmanager/model.go), and kops update does.
          */
         boolean lacksOnlyName() {
-            boolean isNameAlone = claims.size() == 1;
-            for (Reason reason : reasons) {
-                isNameAlone &= reason.key().equals(LiveTags.NAME);
-            }
-            return isNameAlone;
+            return claims.size() == 1
+                    && reasons.stream().allMatch(reason -> reason.key().equals(LiveTags.NAME));
         }
     }
 
@@ -251,7 +245,7 @@ public record EtcdCluster(
         if (stranded.isEmpty()) {
             return List.of();
         }
-        return facts.snapshots().values().stream()
+        return facts.snapshotsOf(stranded.get().id()).stream()
                 .filter(snapshot -> Clusters.holdsAll(facts, cluster, snapshot, stranded.get()))
                 .sorted(Comparator.comparing(Snapshot::startAt).reversed())
                 .toList();

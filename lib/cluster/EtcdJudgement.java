@@ -120,11 +120,7 @@ final class EtcdJudgement {
     /** Assigns each of the etcd cluster's volumes to a member, or to the near misses. */
     private void assignVolumes() {
         known.names().forEach(member -> claiming.put(member, new ArrayList<>()));
-        for (Volume volume : ledger.volumes()) {
-            if (isNearMiss(volume)) {
-                nearMissVolumes.add(volume);
-            }
-        }
+        ledger.volumes().stream().filter(this::isNearMiss).forEach(nearMissVolumes::add);
         nearMissVolumes.addAll(ledger.untagged(etcd));
         nearMissVolumes.addAll(ledger.unclaimedSources(etcd).values());
         for (Volume volume : ledger.tagged(etcd)) {
@@ -190,11 +186,9 @@ final class EtcdJudgement {
     }
 
     private List<Claim> claims(List<Volume> volumes, Map<String, List<Reason>> originReasons) {
-        List<Claim> claims = new ArrayList<>();
-        for (Volume volume : volumes) {
-            claims.add(reasons.claim(volume, originReasons.getOrDefault(volume.id(), List.of())));
-        }
-        return claims;
+        return volumes.stream()
+                .map(v -> reasons.claim(v, originReasons.getOrDefault(v.id(), List.of())))
+                .toList();
     }
 
     /**

@@ -68,11 +68,10 @@ public final class Findings {
             Severity severity = member.counted() ? Severity.WARNING : Severity.ERROR;
             if (of.isEmpty()) {
                 String volumes = String.join(", ", member.claims().stream().map(c -> c.volume().id()).toList());
-                add(reason, severity, volumes.isEmpty() ? who : volumes, who + " of " + etcd.cluster(),
+                add(reason, severity, volumes.isEmpty() ? who : volumes, etcd.describe(member.name()),
                         copies(member.claims().stream().map(Claim::volume).toList()), "");
             }
-            of.forEach(c -> add(reason, severity, c, who + " of " + etcd.cluster(),
-                    wanted(etcd, c.member(), reason)));
+            of.forEach(c -> add(reason, severity, c, etcd.describe(member.name()), wanted(etcd, c.member(), reason)));
         }
     }
 
@@ -177,10 +176,10 @@ public final class Findings {
     }
 
     private void startOrder(EtcdCluster etcd) {
-        boolean skewed = etcd.members().stream().flatMap(m -> m.reasons().stream()).anyMatch(r -> r.code() == Code.SKEWED_SET);
+        boolean skewed = etcd.members().stream().anyMatch(member -> member.has(Code.SKEWED_SET));
         List<String> first = etcd.startFirst(facts);
         if (skewed && !first.isEmpty()) {
-            problems.add(new Problem(ProblemCode.START_ORDER.word(), Severity.WARNING, etcd.etcd(),
+            problems.add(Problem.warning(ProblemCode.START_ORDER, etcd.etcd(),
                     etcd.etcd() + " of " + etcd.cluster() + ": start " + String.join(" and ", first)
                             + " first. Do not start other members until there is a leader",
                     facts.contents().isEmpty() ? "this order is based on snapshot times; use --inspect to compare the WALs"
@@ -195,7 +194,7 @@ public final class Findings {
                     + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case",
                     ProblemCode.MADE_ANEW.remedy() + howToConfirm(etcd)));
         } else if (etcd.anew() == Anew.SERVED) {
-            problems.add(new Problem(ProblemCode.MADE_ANEW.word(), Severity.NOTE, etcd.etcd(), who + ": these volumes were created "
+            problems.add(Problem.note(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": these volumes were created "
                     + "empty, but a backup shows that etcd was up on them at " + facts.served().get(etcd.etcd()),
                     "confirm that your data is there: kubectl get namespaces"));
         }

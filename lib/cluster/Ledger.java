@@ -52,8 +52,8 @@ public final class Ledger {
     private final Map<String, Members> members = new HashMap<>();
     private final Map<String, List<Volume>> tagged = new HashMap<>();
     private final ExampleValues exampleValues;
+    private final Holdings holdings;
     private Optional<Restores> restores = Optional.empty();
-    private Optional<Holdings> holdings = Optional.empty();
     private Optional<MemberGroups> groups = Optional.empty();
 
     /**
@@ -67,6 +67,7 @@ public final class Ledger {
         this.nodes = new ControlPlane(facts, cluster);
         this.generation = requested.or(this::generationOfVolumesAndNodes);
         this.exampleValues = new ExampleValues(this);
+        this.holdings = new Holdings(this);
     }
 
     public static Ledger of(Facts facts, String cluster) {
@@ -143,10 +144,7 @@ public final class Ledger {
 
     /** How the data on the volumes compares. */
     public Holdings holdings() {
-        if (holdings.isEmpty()) {
-            holdings = Optional.of(new Holdings(this));
-        }
-        return holdings.get();
+        return holdings;
     }
 
     /** Which restore created or retired each volume. */
@@ -423,11 +421,8 @@ public final class Ledger {
                 continue;
             }
             Optional<Membership> recorded = clusters.recordedMember(volume, cluster);
-            boolean isRecorded = recorded.filter(of -> of.etcd().equals(etcd)).isPresent();
-            if (recorded.isPresent() && !isRecorded) {
-                continue;
-            }
-            if (isRecorded || fillsGap(volume, etcd)) {
+            Optional<Boolean> isOfEtcd = recorded.map(of -> of.etcd().equals(etcd));
+            if (isOfEtcd.orElseGet(() -> fillsGap(volume, etcd))) {
                 untagged.add(volume);
             }
         }

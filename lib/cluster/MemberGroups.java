@@ -21,7 +21,7 @@ import java.util.Set;
 final class MemberGroups {
     private final Facts facts;
     private final ControlPlane nodes;
-    private final Map<String, Set<String>> attachedIn = new HashMap<>();
+    private final Map<String, Set<String>> attachedIn;
 
     /** By member, the zone of its volumes, if there is just one and no other member shares it. */
     private final Map<String, String> ownZones = new HashMap<>();
@@ -32,7 +32,7 @@ final class MemberGroups {
         this.facts = ledger.facts();
         this.nodes = ledger.nodes();
         List<Volume> volumes = ledger.ownVolumes();
-        attachedIn.putAll(zonesOf(volumes.stream().filter(nodes::runsOn).toList()));
+        this.attachedIn = zonesOf(volumes.stream().filter(nodes::runsOn).toList());
         Map<String, Set<String>> seenIn =
                 new HashMap<>(
                         ledger.clusters()
@@ -84,11 +84,8 @@ final class MemberGroups {
     private static Map<String, Set<String>> zonesOf(List<Volume> volumes) {
         Map<String, Set<String>> zones = new HashMap<>();
         for (Volume volume : volumes) {
-            for (String etcd : EtcdTag.etcdsOn(volume)) {
-                EtcdTag.listed(volume, etcd)
-                        .ifPresent(tag ->
-                                zones.computeIfAbsent(tag.member(), member -> new HashSet<>())
-                                        .add(volume.zone()));
+            for (EtcdTag tag : EtcdTag.listedOn(volume)) {
+                zones.computeIfAbsent(tag.member(), member -> new HashSet<>()).add(volume.zone());
             }
         }
         return zones;

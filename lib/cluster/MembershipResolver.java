@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Determines the members of one etcd cluster. The evidence is, strongest first: the cluster spec if
@@ -61,8 +63,7 @@ final class MembershipResolver {
 
     Members members() {
         Members members = fromTagsAndData();
-        Optional<OldCopies> old =
-                ledger.holdings().oldCopies(etcd).filter(copies -> mayPrevail(copies, members));
+        Optional<OldCopies> old = holdings.oldCopies(etcd).filter(its -> mayPrevail(its, members));
         if (old.isPresent()) {
             List<List<String>> possible = List.of(old.get().members(), old.get().laterMembers());
             return new Members(Known.UNDECIDED, named(), "", possible, old);
@@ -154,14 +155,11 @@ final class MembershipResolver {
      * member's volume in its zone.
      */
     private Set<List<String>> writtenLater(List<String> list) {
-        Set<List<String>> later = new HashSet<>();
-        for (ListedVolume each : listed) {
-            boolean isSubset = list.containsAll(each.members()) && !each.members().equals(list);
-            if (isSubset && mayBeLatest(each.members(), listed)) {
-                later.add(each.members());
-            }
-        }
-        return later;
+        return listed.stream()
+                .map(ListedVolume::members)
+                .filter(its -> list.containsAll(its) && !its.equals(list))
+                .filter(its -> mayBeLatest(its, listed))
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -384,13 +382,9 @@ final class MembershipResolver {
         List<ListedVolume> everywhere = listedInAllEtcds();
         List<List<String>> written = new ArrayList<>();
         for (List<String> list : possible) {
-            Set<String> etcds = new HashSet<>();
-            for (ListedVolume each : everywhere) {
-                if (each.members().equals(list)) {
-                    etcds.add(each.etcd());
-                }
-            }
-            if (etcds.size() > 1 && mayBeLatest(list, everywhere)) {
+            Stream<ListedVolume> with = everywhere.stream().filter(v -> v.members().equals(list));
+            long etcds = with.map(ListedVolume::etcd).distinct().count();
+            if (etcds > 1 && mayBeLatest(list, everywhere)) {
                 written.add(list);
             }
         }
@@ -417,9 +411,6 @@ final class MembershipResolver {
      * one may not have been loaded.
      */
     private Optional<List<String>> newestRecord(Set<List<String>> possible) {
-        if (possible.isEmpty()) {
-            return Optional.empty();
-        }
         Set<String> members = new HashSet<>();
         possible.forEach(members::addAll);
         return records(members).stream()

@@ -103,13 +103,9 @@ record MovedNodes(
 
     /** Whether a node of another zone runs the member of another etcd cluster. */
     private boolean runsOutside(String member, String zone) {
-        for (Volume volume : volumes) {
-            boolean isOutside = !volume.zone().equals(zone) && nodes.runsOn(volume);
-            if (isOutside && Membership.isOfMember(volume, member)) {
-                return true;
-            }
-        }
-        return false;
+        return volumes.stream()
+                .filter(volume -> !volume.zone().equals(zone) && nodes.runsOn(volume))
+                .anyMatch(volume -> Membership.isOfMember(volume, member));
     }
 
     private boolean hasNode(String member) {

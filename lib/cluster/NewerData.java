@@ -151,10 +151,9 @@ public final class NewerData {
                 "check its data: inspect-snapshot %s. If you do not need those writes, give them up: %s"
                         .formatted(id, unused.howToGiveUp());
         warnings.add(Problem.warning(ProblemCode.NEWEST_SET, id, summary, hint));
-        for (Volume volume : facts.volumes()) {
-            boolean isRestored = volume.snapshot().equals(unused.snapshot().id());
+        for (Volume volume : facts.createdFrom(id)) {
             boolean namesCluster = ClusterTags.evidence(volume).contains(etcd.cluster());
-            if (isRestored && volume.isFree() && !namesCluster) {
+            if (volume.isFree() && !namesCluster) {
                 String because = "the volume is restored, but not tagged for this cluster";
                 warn(volume.id(), because, unused.newestUsed());
             }
@@ -188,9 +187,8 @@ public final class NewerData {
             return;
         }
         Instant copiedAt = facts.beganWith(claim.volume()).orElseThrow();
-        for (Volume other : facts.volumes()) {
-            boolean isCopy = other.isReadable() && other.snapshot().equals(source.get());
-            if (isCopy && other.createdAt().isAfter(copiedAt)) {
+        for (Volume other : facts.createdFrom(source.get())) {
+            if (other.isReadable() && other.createdAt().isAfter(copiedAt)) {
                 warn(other.id(), "the volume is a later copy of a lost volume", claim);
             }
         }

@@ -1,14 +1,13 @@
 package cluster;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -64,19 +63,11 @@ record Origins(
 
     /** The member list of the last snapshot before this time. Empty if none has recorded one. */
     List<String> membersBefore(Instant time) {
-        Instant last = Instant.MIN;
-        List<String> members = List.of();
-        for (List<Snapshot> ofMember : snapshots.values()) {
-            for (Snapshot snapshot : ofMember) {
-                Instant at = snapshot.startAt();
-                Optional<List<String>> recorded = SnapshotRecord.of(snapshot).members();
-                boolean isLatestSoFar = at.isAfter(last) && at.isBefore(time);
-                if (recorded.isPresent() && isLatestSoFar) {
-                    last = at;
-                    members = recorded.get();
-                }
-            }
-        }
-        return members;
+        return snapshots.values().stream()
+                .flatMap(List::stream)
+                .filter(s -> s.startAt().isBefore(time) && s.record().members().isPresent())
+                .max(Comparator.comparing(Snapshot::startAt))
+                .flatMap(last -> last.record().members())
+                .orElse(List.of());
     }
 }

@@ -45,9 +45,7 @@ record OutdatedVolumes(Origins origins, int quorum) {
             boolean wasUsed = !volume.isFree() || VolumeUse.hasRun(origins.facts(), volume);
             return wasUsed ? Optional.empty() : Optional.of(restored);
         }
-        return snapshotsOfSuccessors(origin).stream()
-                .map(Snapshot::startAt)
-                .min(Comparator.naturalOrder());
+        return Times.earliest(snapshotsOfSuccessors(origin), Snapshot::startAt);
     }
 
     private boolean wasReplaced(Origin origin) {

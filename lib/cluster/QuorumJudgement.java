@@ -5,7 +5,6 @@ import account.Volume;
 import tags.EtcdTag;
 import tags.Generation;
 import tags.Membership;
-import tags.OwnTags;
 import tags.ValueForms;
 import tags.VolumeName;
 
@@ -120,13 +119,12 @@ public final class QuorumJudgement {
      * @param wanted the etcd clusters to judge; empty: all that leave any trace
      */
     public List<EtcdCluster> judge(Set<String> wanted) {
-        List<String> names = new ArrayList<>(wanted.isEmpty() ? etcds : new TreeSet<>(wanted));
-        names.sort(byEtcd(etcd -> etcd));
-        return names.stream().map(etcd -> judged.computeIfAbsent(etcd, this::judge)).toList();
+        Set<String> names = wanted.isEmpty() ? etcds : wanted;
+        return names.stream().sorted(byEtcd(etcd -> etcd)).map(this::judge).toList();
     }
 
     private EtcdCluster judge(String etcd) {
-        return new EtcdJudgement(ledger, zones, etcd).judge();
+        return judged.computeIfAbsent(etcd, any -> new EtcdJudgement(ledger, zones, etcd).judge());
     }
 
     /** The order of reports: main, events, cilium, leases, then others by name. */
@@ -157,13 +155,7 @@ public final class QuorumJudgement {
         for (Volume volume : ledger.ownVolumes()) {
             Optional<String> named = VolumeName.of(volume).map(VolumeName::etcd);
             named.filter(EtcdTag.KNOWN_ETCDS::contains).ifPresent(etcds::add);
-            for (String key : volume.tags().keySet()) {
-                String live = OwnTags.isParkedEtcdKey(key) ? OwnTags.unpark(key) : key;
-                if (EtcdTag.isKey(live)
-                        && !Membership.isMistyped(volume, EtcdTag.etcdOfKey(live))) {
-                    etcds.add(EtcdTag.etcdOfKey(live));
-                }
-            }
+            Membership.etcdsOf(volume).forEach(etcds::add);
         }
         etcds.removeIf(etcd -> !ValueForms.isEtcdName(etcd));
         if (ledger.suggestsAnotherEtcd(etcds)) {

@@ -4,7 +4,6 @@ import account.Snapshot;
 import account.SnapshotRecord;
 import account.Volume;
 
-import tags.LiveTags;
 import tags.Membership;
 import tags.OwnTags;
 import tags.VolumeName;
@@ -64,8 +63,7 @@ final class Recorded {
         Membership member = record.membership().get();
         Owner owner = new Owner(record.cluster().get(), member);
         String volume = SnapshotRecord.sourceVolume(snapshot);
-        Optional<VolumeName> name =
-                Optional.ofNullable(snapshot.tags().get(LiveTags.NAME)).flatMap(VolumeName::parse);
+        Optional<VolumeName> name = VolumeName.of(snapshot);
         if (name.isPresent()) {
             if (!name.get().membership().equals(member)) {
                 return; // the tags were wrong then, and the record repeats one of them

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The restores of a kops cluster, reconstructed from tags: which volumes each created and retired,
@@ -92,13 +93,10 @@ public final class Restores {
      *     of them was rolled back, because etcd may have written to the restored volumes
      */
     public String current(String source, Set<String> etcds) {
-        String current = "";
-        for (String restore : restoresFrom(source)) {
-            if (isResumable(restore) && !isRolledBack(restore, etcds)) {
-                current = restore;
-            }
-        }
-        return current.isEmpty() ? next(source) : current;
+        return restoresFrom(source).reversed().stream()
+                .filter(restore -> isResumable(restore) && !isRolledBack(restore, etcds))
+                .findFirst()
+                .orElseGet(() -> next(source));
     }
 
     /** The restores from this source that any tag names, oldest first. */
@@ -175,13 +173,9 @@ public final class Restores {
     }
 
     private boolean isRolledBack(String restore, Set<String> etcds) {
-        for (Trace trace : traces) {
-            boolean isSelected = etcds.isEmpty() || etcds.contains(trace.of().etcd());
-            if (isSelected && trace.isCreatedBy(restore) && trace.isRolledBack()) {
-                return true;
-            }
-        }
-        return false;
+        return traces.stream()
+                .filter(trace -> trace.isCreatedBy(restore) && trace.isRolledBack())
+                .anyMatch(trace -> etcds.isEmpty() || etcds.contains(trace.of().etcd()));
     }
 
     /** The volumes whose discovery tags the restore has stashed. */
@@ -246,13 +240,10 @@ public final class Restores {
 
     /** The etcd clusters that the restore has changed, according to the remaining tags. */
     private Set<String> etcdsOf(String restore) {
-        Set<String> etcds = new HashSet<>();
-        for (Trace trace : traces) {
-            if (trace.isCreatedBy(restore) || trace.isRetiredBy(restore)) {
-                etcds.add(trace.of().etcd());
-            }
-        }
-        return etcds;
+        return traces.stream()
+                .filter(trace -> trace.isCreatedBy(restore) || trace.isRetiredBy(restore))
+                .map(trace -> trace.of().etcd())
+                .collect(Collectors.toSet());
     }
 
     /** Whether the volume was created from the source, but has no tag that names a restore. */

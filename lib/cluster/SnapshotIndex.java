@@ -59,7 +59,7 @@ final class SnapshotIndex extends AbstractMap<String, Snapshot> {
             record.etcd().ifPresent(etcd -> add(byEtcd, List.of(cluster, etcd), snapshot));
         }
         recorded.add(snapshot, record);
-        MemberSnapshot.of(snapshot, record).ifPresent(of -> add(ofMembers, of.cluster(), of));
+        MemberSnapshot.of(snapshot).ifPresent(of -> add(ofMembers, of.cluster(), of));
     }
 
     private static <K, V> void add(Map<K, List<V>> groups, K key, V value) {

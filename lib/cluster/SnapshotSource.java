@@ -75,10 +75,7 @@ public final class SnapshotSource {
     /** The volume's tags, including stashed ones. */
     private static Map<String, String> tagsOf(Volume volume) {
         Map<String, String> tags = new TreeMap<>();
-        for (Map.Entry<String, String> tag : volume.tags().entrySet()) {
-            String key = tag.getKey();
-            tags.put(OwnTags.isParked(key) ? OwnTags.unpark(key) : key, tag.getValue());
-        }
+        volume.tags().forEach((key, value) -> tags.put(OwnTags.unpark(key), value));
         return tags;
     }
 

@@ -117,12 +117,10 @@ final class VolumeReasons {
      * look for, is another one.
      */
     private boolean namesAnotherCluster(Volume volume) {
-        for (String name : volume.tags().keySet()) {
-            if (LiveTags.isClusterKey(name) && !name.equals(LiveTags.clusterKey(cluster))) {
-                return true;
-            }
-        }
-        return ledger.clusters().namesAnother(volume, cluster);
+        String own = LiveTags.clusterKey(cluster);
+        return volume.tags().keySet().stream()
+                        .anyMatch(name -> LiveTags.isClusterKey(name) && !name.equals(own))
+                || ledger.clusters().namesAnother(volume, cluster);
     }
 
     private List<Reason> ofPlace(Volume volume) {
@@ -151,13 +149,9 @@ final class VolumeReasons {
 
     private boolean isBesideAnotherMember(Volume volume) {
         String member = Ledger.claimedMember(volume, etcd);
-        for (Volume other : ledger.tagged(etcd)) {
-            boolean isOnSameNode = other.attachedTo().equals(volume.attachedTo());
-            if (isOnSameNode && !Ledger.claimedMember(other, etcd).equals(member)) {
-                return true;
-            }
-        }
-        return false;
+        return ledger.tagged(etcd).stream()
+                .filter(other -> other.attachedTo().equals(volume.attachedTo()))
+                .anyMatch(other -> !Ledger.claimedMember(other, etcd).equals(member));
     }
 
     private List<Reason> ofState(Volume volume) {

@@ -95,14 +95,10 @@ public final class ChangeSection {
                             .put("etcd", emptyAsNull(change.etcd()))
                             .put("member", emptyAsNull(change.member()))
                             .put("reason", emptyAsNull(change.reason()));
-            fill(node.putObject("before"), change.before());
-            fill(node.putObject("after"), change.after());
+            new TreeMap<>(change.before()).forEach(node.putObject("before")::put);
+            new TreeMap<>(change.after()).forEach(node.putObject("after")::put);
             node.put("status", change.status().word());
         }
-    }
-
-    private static void fill(ObjectNode node, Map<String, String> values) {
-        new TreeMap<>(values).forEach(node::put);
     }
 
     /** It depends neither on the order of the changes nor on their status. */

@@ -28,12 +28,12 @@ record ExpectedProblems(EtcdReport report) {
     }
 
     private Optional<Problem> handledByPlan(Problem problem) {
-        if (!ACCEPTED.contains(report.outcome()) || problem.severity() != Severity.ERROR) {
+        if (!ACCEPTED.contains(report.outcome()) || !problem.isError()) {
             return Optional.empty();
         }
         String resource = problem.resource();
         boolean isRestore = !report.recovery().points().isEmpty();
-        boolean isEmpty = problem.code().equals(ProblemCode.NO_FILE_SYSTEM.word());
+        boolean isEmpty = problem.is(ProblemCode.NO_FILE_SYSTEM);
         if ((isRestore || isEmpty) && resource.startsWith("snap-") && !isUsed(resource)) {
             return note(problem, problem.summary() + ". This snapshot is not used");
         }
@@ -46,8 +46,7 @@ record ExpectedProblems(EtcdReport report) {
         if (problem.is(ProblemCode.CLUSTER_UNSEEN) && report.allowsClusterWithoutVolumes()) {
             return note(problem, problem.summary());
         }
-        boolean isBlank = problem.code().equals(Reason.Code.BLANK_SUSPECT.word());
-        if (isBlank && hasChange("create_volume", resource)) {
+        if (problem.is(Reason.Code.BLANK_SUSPECT) && hasChange("create_volume", resource)) {
             return note(problem, "the volume is intentionally empty. It resyncs from the quorum");
         }
         return Optional.empty();
@@ -90,10 +89,9 @@ record ExpectedProblems(EtcdReport report) {
 
     /** EC2 shows that a quorum holds its volumes, but not whether it has elected a leader. */
     private Optional<Problem> afterQuorumStarted(Problem problem) {
-        boolean isSkew = problem.code().equals(Reason.Code.SKEWED_SET.word());
+        boolean isSkew = problem.is(Reason.Code.SKEWED_SET);
         boolean isOrder =
-                problem.code().equals(ProblemCode.START_ORDER.word())
-                        && problem.severity() == Severity.WARNING;
+                problem.is(ProblemCode.START_ORDER) && problem.severity() == Severity.WARNING;
         for (EtcdCluster etcd : report.status().all()) {
             String name = etcd.etcd() + " of " + etcd.cluster();
             if (isSkew && hasVolume(etcd, problem.resource()) && hasStarted(etcd)) {

@@ -13,13 +13,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The recovery steps and recovery points: the fields {@code way} and {@code recovery}. */
 public final class RecoverySection {
-    private final List<WayStep> steps = new ArrayList<>();
+    private final Set<WayStep> steps = new LinkedHashSet<>();
     private final List<RecoveryPoint> points = new ArrayList<>();
     private final List<RecoveryPoint> pointsAfterStop = new ArrayList<>();
 
@@ -72,16 +74,8 @@ public final class RecoverySection {
     /** Adds all steps to a healthy cluster, the next one first. */
     public synchronized void addSteps(List<WayStep> more) {
         for (WayStep step : more) {
-            WayStep runnable =
-                    new WayStep(
-                            Report.pastable(step.line()),
-                            step.does(),
-                            step.takes(),
-                            step.recovery(),
-                            step.volumes());
-            if (!steps.contains(runnable)) {
-                steps.add(runnable);
-            }
+            String line = Report.pastable(step.line());
+            steps.add(new WayStep(line, step.does, step.takes, step.recovery, step.volumes));
         }
     }
 

@@ -189,23 +189,21 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
             return Backup.NOT_NEEDED;
         }
         if (!report.recovery().hasReadBackups(point.cluster(), point.etcd())) {
-            String unread = ProblemCode.STORE_UNREAD.word();
-            boolean hasFailed = report.problems().stream().anyMatch(p -> p.code().equals(unread));
+            boolean hasFailed =
+                    report.problems().stream().anyMatch(p -> p.is(ProblemCode.STORE_UNREAD));
             return hasFailed ? Backup.UNREADABLE : Backup.NOT_CHECKED;
+        }
+        if (backupAt().isEmpty()) {
+            return Backup.NONE;
         }
         if (isRejoin()) {
             return comparedWithSurvivors();
         }
         Instant snapshots = point.source().orElseThrow().at();
-        return backupAt()
-                .map(at -> at.isAfter(snapshots) ? Backup.NEWER : Backup.OLDER)
-                .orElse(Backup.NONE);
+        return backupAt().orElseThrow().isAfter(snapshots) ? Backup.NEWER : Backup.OLDER;
     }
 
     private Backup comparedWithSurvivors() {
-        if (backupAt().isEmpty()) {
-            return Backup.NONE;
-        }
         return report.recovery()
                 .isBackupAhead(point.etcd())
                 .map(isAhead -> isAhead ? Backup.NEWER : Backup.OLDER)
@@ -255,10 +253,6 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
         return TimeText.withAge(at, report.startedAt());
     }
 
-    private Duration age(Instant at) {
-        return TimeText.age(at, report.startedAt());
-    }
-
     /** The recovery points of the report's own restore, or else those of its recovery steps. */
     private static List<RecoveryPoint> worstFirst(EtcdReport report) {
         List<RecoveryPoint> points = new ArrayList<>(report.recovery().points());
@@ -292,13 +286,14 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
 
     private void fill(ObjectNode json) {
         Optional<Source> source = point.source();
+        Optional<Duration> age = source.map(s -> TimeText.age(s.at(), report.startedAt()));
         boolean isInDoubt = point.loss() == DataLoss.NONE && lossByOtherCopies().isPresent();
         DataLoss loss = isInDoubt ? DataLoss.POSSIBLE : point.loss();
         json.put("cluster", point.cluster())
                 .put("etcd", point.etcd())
                 .put("source", source.map(Source::name).orElse(null))
                 .put("point_at", source.map(s -> Report.second(s.at())).orElse(null))
-                .put("age_s", source.map(s -> age(s.at()).toSeconds()).orElse(null))
+                .put("age_s", age.map(Duration::toSeconds).orElse(null))
                 .put("may_be_older", source.filter(Source::mayBeOlder).isPresent())
                 .put("data_loss", loss.name().toLowerCase(Locale.ROOT));
         point.survivors().forEach(json.putArray("survivors")::add);

@@ -36,8 +36,7 @@ public final class ReportLine {
         List<String> reasons = report.check().reasons();
         if (!reasons.isEmpty()) {
             line.append("; error: ").append(atMost(reasons));
-        }
-        if (reasons.isEmpty()) {
+        } else {
             report.qualifier().ifPresent(words -> line.append("; ").append(words));
         }
         report.problems().stream()

@@ -10,6 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** The snapshot sets that a command took, checked or used: the field {@code sets}. */
 public final class SetSection {
@@ -37,13 +38,8 @@ public final class SetSection {
             set.membersExpected().forEach(node.putArray("members_expected")::add);
             node.put("quorum", set.quorum()).put("skew_ms", set.skew().toMillis());
             node.put("newest_start_at", set.newestStartAt().map(Instant::toString).orElse(null));
-            set.newestStartAt()
-                    .ifPresentOrElse(
-                            at ->
-                                    node.put(
-                                            "age_s",
-                                            Math.max(0, Duration.between(at, now).toSeconds())),
-                            () -> node.putNull("age_s"));
+            Optional<Duration> age = set.newestStartAt().map(at -> TimeText.age(at, now));
+            node.put("age_s", age.map(Duration::toSeconds).orElse(null));
             ArrayNode snapshots = node.putArray("snapshots");
             set.parts().forEach(p -> fill(snapshots.addObject(), p));
         }

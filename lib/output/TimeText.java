@@ -18,7 +18,11 @@ public final class TimeText {
 
     /** For a sentence: "2026-02-04 09:00 UTC, 3 days ago". */
     public static String withAge(Instant at, Instant now) {
-        return minute(at) + " UTC, " + rounded(age(at, now), " min", " hours", " days") + " ago";
+        return minute(at) + " UTC, " + ago(at, now);
+    }
+
+    static String ago(Instant at, Instant now) {
+        return rounded(age(at, now), " min", " hours", " days") + " ago";
     }
 
     /** For a table cell: "3d". */

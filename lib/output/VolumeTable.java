@@ -3,7 +3,6 @@ package output;
 import account.Volume;
 
 import cluster.Content;
-import cluster.Plural;
 import cluster.VolumeSummary;
 
 import report.Row;
@@ -11,7 +10,6 @@ import report.Row;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +28,7 @@ record VolumeTable(List<VolumeSummary> volumes, Instant now) {
             List<String> facts = new ArrayList<>();
             facts.add(summary.etcd() + "/" + member);
             facts.add(volume.zone());
-            facts.add("created " + origin + " " + age(volume) + " ago");
+            facts.add("created " + origin + " " + TimeText.ago(volume.createdAt(), now));
             facts.add(volume.attachedTo().map(node -> "on " + node).orElse(volume.state()));
             facts.add("data " + standing(summary));
             wal(summary).map(VolumeTable::position).ifPresent(facts::add);
@@ -66,15 +64,5 @@ record VolumeTable(List<VolumeSummary> volumes, Instant now) {
 
     private static String standing(VolumeSummary summary) {
         return summary.standing().name().toLowerCase(Locale.ROOT);
-    }
-
-    private String age(Volume volume) {
-        Duration age = Duration.between(volume.createdAt(), now);
-        if (age.toHours() >= 48) {
-            return Plural.of(age.toDays(), "day");
-        }
-        return age.toHours() >= 2
-                ? Plural.of(age.toHours(), "hour")
-                : Math.max(0, age.toMinutes()) + " min";
     }
 }

@@ -13,10 +13,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -52,8 +54,8 @@ public class Report {
     private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
-    private final List<String> next = new ArrayList<>();
-    private final List<String> undo = new ArrayList<>();
+    private final Set<String> next = new LinkedHashSet<>();
+    private final Set<String> undo = new LinkedHashSet<>();
     private final List<Consumer<ObjectNode>> findings = new ArrayList<>();
     private final List<Consumer<ObjectNode>> ownSections = new ArrayList<>();
 
@@ -98,9 +100,7 @@ public class Report {
 
     /** The first error. */
     public synchronized Optional<Problem> failure() {
-        return problems.stream()
-                .filter(problem -> problem.severity() == Problem.Severity.ERROR)
-                .findFirst();
+        return problems.stream().filter(Problem::isError).findFirst();
     }
 
     /** The restore that this run makes, continues, rolls back or plans. */
@@ -132,10 +132,7 @@ public class Report {
     }
 
     public synchronized void next(String commandLine) {
-        String line = pastable(commandLine);
-        if (!next.contains(line)) {
-            next.add(line);
-        }
+        next.add(pastable(commandLine));
     }
 
     /** Ends the report in the decision that this refusal needs, unless it has a next command. */
@@ -153,10 +150,7 @@ public class Report {
      */
     public synchronized void undo(String commandLine) {
         next(commandLine);
-        String line = pastable(commandLine);
-        if (!undo.contains(line)) {
-            undo.add(line);
-        }
+        undo.add(pastable(commandLine));
     }
 
     /** Adds words to the headline, if the outcome alone would mislead. */

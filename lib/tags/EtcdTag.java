@@ -1,6 +1,5 @@
 package tags;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +66,7 @@ public record EtcdTag(String etcd, String member, List<String> members) {
         if (!oneSlash || !Characters.withoutBlanks(value).equals(value)) {
             return Optional.empty();
         }
-        List<String> members = new ArrayList<>(List.of(value.substring(slash + 1).split(",", -1)));
+        List<String> members = List.of(value.substring(slash + 1).split(",", -1));
         if (members.contains("") || new HashSet<>(members).size() < members.size()) {
             return Optional.empty();
         }

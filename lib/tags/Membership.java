@@ -27,26 +27,21 @@ public record Membership(String etcd, String member) {
      * then corrects the etcd tag (awstasks/ebsvolume.go), so a wrong etcd tag does not take a volume from its member.
      */
     public static Optional<String> among(List<String> members, Tagged volume, String etcd) {
-        Optional<String> claimed = claimed(volume, etcd).filter(members::contains);
-        if (claimed.isPresent()) {
-            return claimed;
-        }
-        Optional<VolumeName> name = VolumeName.of(volume).filter(n -> n.etcd().equals(etcd));
-        return name.map(VolumeName::member).filter(members::contains);
+        return claimed(volume, etcd).filter(members::contains)
+                .or(() -> VolumeName.of(volume).filter(n -> n.etcd().equals(etcd)).map(VolumeName::member).filter(members::contains));
     }
 
     /** By the parked etcd tag of a retired volume, else by the parked Name: the volume may have lost its etcd tag before. */
     public static Optional<String> parked(Tagged retired, String etcd) {
         Optional<String> tagged = retired.tag(OwnTags.parked(EtcdTag.key(etcd))).map(EtcdTag::identity);
-        Optional<VolumeName> name = parkedName(retired).filter(n -> n.etcd().equals(etcd));
+        Optional<VolumeName> name = VolumeName.stashed(retired).filter(n -> n.etcd().equals(etcd));
         return tagged.isPresent() ? tagged : name.map(VolumeName::member);
     }
 
     /** By what a restore recorded on the volume, else as claimed, else as parked. A part that nothing tells is empty. */
     public static Membership recorded(Tagged volume) {
-        Optional<String> key = etcdKeys(volume).filter(each -> !isMistyped(volume, etcdOf(each))).sorted().findFirst();
-        Optional<String> tagged = volume.tag(OwnTags.ETCD).or(() -> key.map(Membership::etcdOf));
-        String etcd = tagged.or(() -> parkedName(volume).map(VolumeName::etcd)).orElse("");
+        Optional<String> tagged = volume.tag(OwnTags.ETCD).or(() -> etcdsOf(volume).findFirst());
+        String etcd = tagged.or(() -> VolumeName.stashed(volume).map(VolumeName::etcd)).orElse("");
         String member = volume.tag(OwnTags.MEMBER).or(() -> claimed(volume, etcd)).or(() -> parked(volume, etcd)).orElse("");
         return new Membership(etcd, member);
     }
@@ -64,16 +59,13 @@ public record Membership(String etcd, String member) {
         return !EtcdTag.KNOWN_ETCDS.contains(etcd) && named.isPresent() && !named.get().equals(etcd);
     }
 
+    /** The etcd clusters that the volume's live or parked tags name, without mistyped ones. */
+    public static Stream<String> etcdsOf(Tagged volume) {
+        return etcdKeys(volume).sorted().map(OwnTags::unpark).map(EtcdTag::etcdOfKey).filter(etcd -> !isMistyped(volume, etcd));
+    }
+
     private static Stream<String> etcdKeys(Tagged volume) {
-        return volume.tags().keySet().stream().filter(key -> EtcdTag.isKey(key) || OwnTags.isParkedEtcdKey(key));
-    }
-
-    private static String etcdOf(String key) {
-        return EtcdTag.etcdOfKey(OwnTags.isParkedEtcdKey(key) ? OwnTags.unpark(key) : key);
-    }
-
-    private static Optional<VolumeName> parkedName(Tagged volume) {
-        return volume.tag(OwnTags.parked(LiveTags.NAME)).flatMap(VolumeName::parse);
+        return volume.tags().keySet().stream().filter(key -> EtcdTag.isKey(OwnTags.unpark(key)));
     }
 
     @Override

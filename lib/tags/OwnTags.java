@@ -79,7 +79,8 @@ public final class OwnTags {
         return isParked(key) && EtcdTag.isKey(unpark(key));
     }
 
+    /** Any other key than a parked one stays as it is. */
     public static String unpark(String key) {
-        return key.substring(PARKED.length());
+        return isParked(key) ? key.substring(PARKED.length()) : key;
     }
 }

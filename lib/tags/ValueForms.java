@@ -1,6 +1,5 @@
 package tags;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,13 +66,9 @@ public final class ValueForms {
 
     /** The keys, current or stashed, that look like etcd tags and name no etcd cluster. */
     public static List<String> ignoredKeys(Map<String, String> tags) {
-        List<String> keys = new ArrayList<>();
-        for (String key : tags.keySet()) {
-            String current = OwnTags.isParked(key) ? OwnTags.unpark(key) : key;
-            if (EtcdTag.isKey(current) && !isEtcdName(EtcdTag.etcdOfKey(current))) {
-                keys.add(key);
-            }
-        }
-        return keys;
+        return tags.keySet().stream()
+                .filter(key -> EtcdTag.isKey(OwnTags.unpark(key)))
+                .filter(key -> !isEtcdName(EtcdTag.etcdOfKey(OwnTags.unpark(key))))
+                .toList();
     }
 }

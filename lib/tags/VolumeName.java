@@ -29,7 +29,11 @@ public record VolumeName(String member, String etcd, String cluster) {
 
     /** The same, or the Name that a retired volume had. */
     public static Optional<VolumeName> currentOrStashed(Tagged volume) {
-        return of(volume).or(() -> volume.tag(OwnTags.parked(LiveTags.NAME)).flatMap(VolumeName::parse));
+        return of(volume).or(() -> stashed(volume));
+    }
+
+    static Optional<VolumeName> stashed(Tagged volume) {
+        return volume.tag(OwnTags.parked(LiveTags.NAME)).flatMap(VolumeName::parse);
     }
 
     public boolean isOf(String ofEtcd, String ofCluster) {
