@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import output.EtcdReport;
+
 import practice.Worlds;
 
 import support.Harness;
@@ -68,7 +70,7 @@ class ConsistentScreenTest {
     @CsvSource({"PLANNED, NOTE", "DONE, NOTE", "REFUSED, ERROR", "LOST, ERROR"})
     void an_empty_snapshot_is_an_error_only_if_it_stops_the_command(
             Outcome outcome, Problem.Severity severity) {
-        Report report = new Report("restore-volume", InstantSource.system());
+        Report report = new EtcdReport("restore-volume", InstantSource.system());
         report.add(Problem.error(ProblemCode.NO_FILE_SYSTEM, "snap-1", "no file system"));
         report.end(outcome, InstantSource.system());
         assertEquals(severity, report.problems().get(0).severity());

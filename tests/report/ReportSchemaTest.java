@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import output.EtcdReport;
+
 import support.Harness;
 import support.ReportSchema;
 
@@ -20,7 +22,7 @@ import java.util.List;
 /** The schema rejects broken reports, and allows for later additions. */
 class ReportSchemaTest {
     private static ObjectNode report() {
-        Report report = new Report("snapshot-all", InstantSource.system());
+        Report report = new EtcdReport("snapshot-all", InstantSource.system());
         report.add(Problem.warning(ProblemCode.SET_REUSED, "s1", "reused"));
         return report.json();
     }
