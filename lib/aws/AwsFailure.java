@@ -76,14 +76,14 @@ public final class AwsFailure extends RuntimeException {
     /** A machine on which AWS was never used. */
     static AwsFailure noSettings() {
         return new AwsFailure(Kind.NO_CREDENTIALS, "reading the AWS settings", ProblemCode.NO_CREDENTIALS.word(),
-                "no region is configured, and " + SignIn.NOWHERE, null);
+                "no region is configured, and " + Credentials.NOWHERE, null);
     }
 
     /** @param known may have the one that is meant */
     static AwsFailure noProfile(String typed, Collection<String> known) {
         return new AwsFailure(Kind.BAD_PROFILE, "reading the profile", ProblemCode.BAD_SETTING.word(),
                 "the AWS config files have no profile named " + AwsSettings.shown(typed),
-                new SignIn.Missing("", "", List.copyOf(known)));
+                new Credentials.Missing("", "", List.copyOf(known)));
     }
 
     /** A reply from which nothing can be concluded. */
@@ -143,7 +143,7 @@ public final class AwsFailure extends RuntimeException {
             return ofReply(doing, service, caller);
         }
         for (Throwable each = cause; each != null; each = each.getCause()) {
-            if (each instanceof SignIn.Missing missing) {
+            if (each instanceof Credentials.Missing missing) {
                 return new AwsFailure(Kind.NO_CREDENTIALS, doing, ProblemCode.NO_CREDENTIALS.word(), missing.getMessage(), missing);
             }
             if (each instanceof Transport.Untrusted untrusted) {
@@ -242,16 +242,16 @@ public final class AwsFailure extends RuntimeException {
 
     /** The command line that signs in again, where the profile tells it. */
     public Optional<String> signIn() {
-        return missing().map(SignIn.Missing::command).filter(line -> !line.isEmpty());
+        return missing().map(missing -> missing.command).filter(line -> !line.isEmpty());
     }
 
     /** The profiles of the AWS files, where another one may be meant. */
     public List<String> profiles() {
-        return missing().map(SignIn.Missing::profiles).orElse(List.of());
+        return missing().map(missing -> missing.profiles).orElse(List.of());
     }
 
-    private Optional<SignIn.Missing> missing() {
-        return getCause() instanceof SignIn.Missing missing ? Optional.of(missing) : Optional.empty();
+    private Optional<Credentials.Missing> missing() {
+        return getCause() instanceof Credentials.Missing missing ? Optional.of(missing) : Optional.empty();
     }
 
     /** Present if neither a retry nor an additional IAM permission can help. */

@@ -1,6 +1,5 @@
 package aws;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -8,12 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,6 +20,7 @@ import cluster.Characters;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 
@@ -33,9 +31,11 @@ import software.amazon.awssdk.regions.Region;
 public final class AwsSettings {
     /** Regions become a part of a host's name. AWS may add a region at any time, so only the form can be checked. */
     private static final Pattern REGION = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
-    private static final Pattern LINE = Pattern.compile("on line (\\d+)");
-    private static final Pattern NOT_FOR_SDK = Pattern.compile("[^\\w/.@:+-]");
-    private static final Pattern ENCODED = Pattern.compile("%(\\p{XDigit}{4})");
+    private static final Pattern LINE = Pattern.compile("on (line \\d+)");
+    /** The AWS CLI reads "name: value" and [profile "name"]. The SDK may skip them silently, and with them a role or an endpoint. */
+    private static final Pattern SKIPPED = Pattern.compile("\\w+\\s*:|\\[\\s*profile\\s+[\"']\\S+[\"']");
+    /** Only such names are shown: a pasted token that ends with "=" is a name to the SDK too. */
+    private static final Pattern KEY = Pattern.compile("(?i)region|services|[a-z0-9.]*_[\\w.]+");
     private static final int HOST_LABEL = 63;
     static final int LAST_PORT = 65_535;
     private static final int SHOWN = 100;
@@ -102,15 +102,6 @@ public final class AwsSettings {
         return "'" + Characters.visible(cut.replace("\r", "\\r").replace("\n", "\\n")) + "'";
     }
 
-    /** The SDK ignores a profile whose name has another character, such as a space. So it only sees encoded names. */
-    static String encodedProfile(String name) {
-        return NOT_FOR_SDK.matcher(name).replaceAll(found -> String.format("%%%04x", (int) found.group().charAt(0)));
-    }
-
-    static String decodedProfile(String name) {
-        return ENCODED.matcher(name).replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
-    }
-
     /** The profile that is meant. AWS_DEFAULT_PROFILE is what the AWS CLI and kops read too, and the SDK for Java does not. */
     public static String profile(Optional<String> option, Map<String, String> env) {
         return option.or(() -> first(env, "AWS_PROFILE", "AWS_DEFAULT_PROFILE")).orElse(DEFAULT);
@@ -131,20 +122,23 @@ public final class AwsSettings {
 
     /** The roles that are assumed one after the other for a profile. Empty where the AWS files cannot be read. */
     public static List<String> roles(Optional<String> option, Map<String, String> env) {
-        List<String> roles = new ArrayList<>();
+        String name = profile(option, env);
         try {
-            String name = encodedProfile(profile(option, env));
-            ProfileFile files = checked(env, name);
-            Set<String> seen = new HashSet<>();
-            while (seen.add(name)) {
-                Optional<Profile> profile = files.profile(name);
-                profile.flatMap(p -> p.property(ProfileProperty.ROLE_ARN)).ifPresent(roles::add);
-                name = profile.flatMap(p -> p.property(ProfileProperty.SOURCE_PROFILE)).orElse(name);
-            }
-            return roles;
+            return withSources(checked(env, name), name).stream().flatMap(p -> p.property(ProfileProperty.ROLE_ARN).stream()).toList();
         } catch (AwsFailure unread) {
             return List.of();
         }
+    }
+
+    /** A profile, its source_profile, and so on. */
+    static List<Profile> withSources(ProfileFile files, String name) {
+        List<Profile> chain = new ArrayList<>();
+        Optional<Profile> next = files.profile(name);
+        while (next.isPresent() && !chain.contains(next.get())) {
+            chain.add(next.get());
+            next = next.get().property(ProfileProperty.SOURCE_PROFILE).flatMap(files::profile);
+        }
+        return chain;
     }
 
     /**
@@ -172,14 +166,26 @@ public final class AwsSettings {
                 Endpoints.url(Kind.BAD_VARIABLE, name, env.get(name));
             }
         }
-        List<Path> files = Endpoints.ProcessSettings.files();
-        ProfileFile config = read(files.get(0), ProfileFile.Type.CONFIGURATION);
-        ProfileFile credentials = read(files.get(1), ProfileFile.Type.CREDENTIALS);
+        ProfileFile config = read(ProfileFileLocation.configurationFilePath(), ProfileFile.Type.CONFIGURATION);
+        ProfileFile credentials = read(ProfileFileLocation.credentialsFilePath(), ProfileFile.Type.CREDENTIALS);
         ProfileFile both = ProfileFile.aggregator().addFile(credentials).addFile(config).build();
         if (!profile.equals(DEFAULT) && both.profile(profile).isEmpty()) {
-            throw AwsFailure.noProfile(decodedProfile(profile),  both.profiles().keySet());
+            throw AwsFailure.noProfile(profile, both.profiles().keySet());
+        }
+        for (Profile used : withSources(both, profile)) {
+            refuseCapitals("profile ", used);
+            used.property("services").flatMap(name -> both.getSection("services", name)).ifPresent(it -> refuseCapitals("services ", it));
         }
         return both;
+    }
+
+    /** The AWS CLI reads ROLE_ARN as role_arn. The SDK ignores it, and would use other credentials. */
+    private static void refuseCapitals(String kind, Profile section) {
+        for (String key : section.properties().keySet()) {
+            if (!key.equals(key.toLowerCase(Locale.ROOT)) && KEY.matcher(key).matches()) {
+                throw AwsFailure.badSetting(Kind.BAD_PROFILE, kind + section.name(), "write " + shown(key) + " in lower case");
+            }
+        }
     }
 
     /** The AWS CLI takes an empty value for no. The SDK refuses it, and asks the property of the process first. */
@@ -196,107 +202,27 @@ public final class AwsSettings {
         if (path.toString().isEmpty() || path.equals(Path.of("/dev/null")) || !Files.exists(path)) {
             return ProfileFile.aggregator().build();
         }
-        String wrong = Files.isRegularFile(path) ? "the file cannot be read" : "not a regular file";
-        try {
-            if (Files.isRegularFile(path) && Files.isReadable(path)) {
-                byte[] content = Files.readAllBytes(path);
-                Optional<String> encoding = AwsFile.foreignEncoding(content);
-                if (encoding.isPresent()) {
-                    throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), "the file is saved as " + encoding.get()
-                            + ", which the AWS CLI cannot read either; save it as UTF-8 without a byte-order mark");
-                }
-                String text = AwsFile.forSdk(new String(content, StandardCharsets.UTF_8), type);
-                return ProfileFile.builder().content(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))).type(type)
-                        .build();
-            }
-        } catch (IOException unread) {
-            throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), wrong);
-        } catch (IllegalArgumentException e) { // for a form
-            Matcher line = LINE.matcher(String.valueOf(e.getMessage()));
-            wrong = line.find() ? "line " + line.group(1) + " is neither [NAME] nor NAME = VALUE" : wrong;
+        if (!Files.isRegularFile(path)) {
+            throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), "not a regular file");
         }
-        throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), wrong);
+        try {
+            List<String> lines = Files.readAllLines(path, StandardCharsets.ISO_8859_1);
+            for (int i = 0; i < lines.size(); i++) {
+                if (SKIPPED.matcher(lines.get(i)).lookingAt()) {
+                    throw wrongLine(path, "line " + (i + 1));
+                }
+            }
+            return ProfileFile.builder().content(path).type(type).build();
+        } catch (IOException unread) {
+            throw AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(), "the file cannot be read");
+        } catch (IllegalArgumentException e) {
+            Matcher line = LINE.matcher(String.valueOf(e.getMessage()));
+            throw wrongLine(path, line.find() ? line.group(1) : "a line");
+        }
     }
 
-    /**
-     * A file of AWS settings, written so that the SDK reads in it what the AWS CLI reads. The CLI takes
-     * keys in capitals, keys that are indented, "key: value" and quoted names of profiles (botocore,
-     * configloader.py, over Python's configparser). The SDK for Java takes none of them.
-     */
-    private static final class AwsFile {
-        private static final Pattern SECTION =
-                Pattern.compile("\\[\\s*([a-z-]+)\\s+([\"']?)(.+?)\\2\\s*](.*)");
-        private static final Pattern PROPERTY = Pattern.compile("([^=:\\s\\[][^=:]*?)\\s*[=:]\\s*(.*)");
-
-        /** A habit from other files. The AWS CLI takes the quotes for a part of the name. */
-        private static final Pattern QUOTED_REGION =
-                Pattern.compile("(?i)((?:sso_)?region = )([\"'])(.*)\\2");
-
-        private static final Pattern INDENT = Pattern.compile("^\\s*");
-
-        private final List<String> lines = new ArrayList<>();
-        private final ProfileFile.Type type;
-        private boolean isInProperty;
-        private int indent;
-
-        private AwsFile(ProfileFile.Type type) {
-            this.type = type;
-        }
-
-        /** The same lines, so that the SDK names the right one when it refuses a line. */
-        static String forSdk(String text, ProfileFile.Type type) {
-            AwsFile file = new AwsFile(type);
-            text.lines().forEach(file::add);
-            return String.join("\n", file.lines);
-        }
-
-        private void add(String line) {
-            String bare = line.strip();
-            if (bare.isEmpty() || bare.startsWith("#") || bare.startsWith(";")) {
-                lines.add("");
-                return;
-            }
-            Matcher blanks = INDENT.matcher(line);
-            int here = blanks.find() ? blanks.end() : 0;
-            if (isInProperty && here > indent) {
-                lines.add(line); // goes on with the value above
-                return;
-            }
-            indent = here;
-            Matcher section = SECTION.matcher(bare);
-            Matcher property = PROPERTY.matcher(bare);
-            isInProperty = property.matches();
-            if (isInProperty) {
-                String key = property.group(1).toLowerCase(Locale.ROOT);
-                String value = key.equals(ProfileProperty.SOURCE_PROFILE) ? encodedProfile(withoutComment(property.group(2))) : property.group(2);
-                lines.add(QUOTED_REGION.matcher(key + " = " + value).replaceFirst("$1$3"));
-            } else if (type == ProfileFile.Type.CREDENTIALS && bare.startsWith("[") && bare.contains("]")) {
-                lines.add("[" + encodedProfile(bare.substring(1, bare.indexOf(']')).strip()) + "]");
-            } else if (section.matches()) {
-                String name = section.group(1).equals("profile") ? encodedProfile(section.group(3)) : section.group(3);
-                lines.add("[" + section.group(1) + " " + name + "]" + section.group(4));
-            } else {
-                lines.add(bare);
-            }
-        }
-
-        private static String withoutComment(String value) {
-            return value.replaceFirst("\\s+[#;].*", "");
-        }
-
-        /** The encoding that neither the AWS CLI nor the SDK reads, where a file has one. */
-        static Optional<String> foreignEncoding(byte[] content) {
-            int first = content.length > 0 ? content[0] & 0xff : 0;
-            int second = content.length > 1 ? content[1] & 0xff : 0;
-            int mark = first << 8 | second;
-            if (mark == 0xfffe || mark == 0xfeff) {
-                return Optional.of("UTF-16");
-            }
-            if (first == 0xef && second == 0xbb) {
-                return Optional.of("UTF-8 with a byte-order mark");
-            }
-            boolean hasZero = content.length > 1 && (first == 0 || second == 0);
-            return hasZero ? Optional.of("UTF-16") : Optional.empty();
-        }
+    private static AwsFailure wrongLine(Path path, String line) {
+        return AwsFailure.badSetting(Kind.BAD_PROFILE, path.toString(),
+                line + " is neither [NAME] nor NAME = VALUE; do not indent or quote names, and save the file as UTF-8 without a byte-order mark");
     }
 }

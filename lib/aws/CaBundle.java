@@ -42,7 +42,7 @@ record CaBundle(Kind kind, String setting, String path) {
         if (!variable.isEmpty()) {
             return Optional.of(new CaBundle(Kind.BAD_VARIABLE, VARIABLE, variable));
         }
-        String setting = "ca_bundle of " + SignIn.shown(user.profile());
+        String setting = "ca_bundle of profile " + user.profile();
         return user.said()
                 .flatMap(profile -> profile.property("ca_bundle"))
                 .filter(path -> !path.isEmpty())

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,8 +25,6 @@ import process.Daemon;
 import process.Stop;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProcessCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -60,9 +57,6 @@ public final class Connection {
         System.setProperty("http.maxConnections", "64");
     }
 
-    /** Without a terminal, the AWS CLI would wait for the MFA code on its input. */
-    private static final String EXPORT_CREDENTIALS =
-            "export AWS_CLI_AUTO_PROMPT=off; exec aws configure export-credentials --profile \"$1\" </dev/null";
     private static final String OF_EC2 = "AWS_ENDPOINT_URL_EC2";
 
     private final Region region;
@@ -70,20 +64,16 @@ public final class Connection {
     private final Transport transport;
     private final AwsCredentialsProvider credentials;
     private final Endpoints endpoints;
-    /** Empty for who warms up: the thread that reads the AWS files must not wait. */
-    private final Optional<Endpoints.ProcessSettings> process;
     private final AwsCalls calls = new AwsCalls();
     private Stop stop = new Stop();
     private Backoff backoff = new Backoff(stop, what -> { });
 
-    private Connection(Caller caller, Transport transport, AwsCredentialsProvider credentials, Endpoints endpoints,
-                       Optional<Endpoints.ProcessSettings> process) {
+    private Connection(Caller caller, Transport transport, AwsCredentialsProvider credentials, Endpoints endpoints) {
         this.region = Region.of(caller.region());
         this.caller = caller;
         this.transport = transport;
         this.credentials = credentials;
         this.endpoints = endpoints;
-        this.process = process;
     }
 
     /**
@@ -93,13 +83,7 @@ public final class Connection {
      */
     public static Connection open(
             Optional<String> region, Optional<String> profile, Optional<URI> endpoint, Map<String, String> env) {
-        return open(region, profile, endpoint, env, warning -> { });
-    }
-
-    /** @param onOtherIdentity gets a warning if a configured role fails and other credentials are used */
-    public static Connection open(Optional<String> region, Optional<String> profile, Optional<URI> endpoint,
-            Map<String, String> env, Consumer<String> onOtherIdentity) {
-        String name = AwsSettings.encodedProfile(AwsSettings.profile(profile, env));
+        String name = AwsSettings.profile(profile, env);
         ProfileFile files = AwsSettings.checked(env, name);
         Endpoints endpoints = new Endpoints(endpoint, env, files, name);
         Optional<URI> where = endpoints.of(OF_EC2);
@@ -111,47 +95,15 @@ public final class Connection {
         Proxies.use(env, where.orElseGet(() -> URI.create("https://ec2." + found + ".amazonaws.com")));
         String home = env.getOrDefault("HOME", System.getProperty("user.home"));
         Transport transport = new Transport(CaBundle.of(endpoints).map(bundle -> bundle.sockets(home)));
-        return configured(() -> {
-            Endpoints.ProcessSettings process = new Endpoints.ProcessSettings(endpoints);
-            Optional<SignIn> signIn = SignIn.of(files, name);
-            Caller caller = new Caller(found, profile);
-            AwsCredentialsProvider chain = new CredentialChain(files, name, caller, onOtherIdentity);
-            AwsCredentialsProvider sdk = provider(profile.isPresent(), signIn, files, name, chain);
-            Optional<SignIn.Missing> incomplete = IncompleteProfile.find(files, name);
-            AwsCredentialsProvider credentials = () -> transport.signIn(() -> {
-                // The default chain may find credentials elsewhere, so it is tried first.
-                if (incomplete.isPresent() && sdk instanceof ProfileCredentialsProvider) {
-                    throw incomplete.get();
-                }
-                try {
-                    return process.credentials(sdk);
-                } catch (RuntimeException failure) {
-                    throw incomplete.isPresent() ? incomplete.get() : SignIn.meaning(failure, signIn, files);
-                }
-            });
-            return new Connection(caller, transport, credentials, endpoints, Optional.of(process));
-        });
-    }
-
-    /**
-     * Where the user signs in for the profile, nobody else is asked when that has expired: the machine's own role would be another
-     * user. The AWS CLI does the same.
-     */
-    private static AwsCredentialsProvider provider(boolean isNamed, Optional<SignIn> signIn, ProfileFile files, String name,
-            AwsCredentialsProvider chain) {
-        if (!isNamed && (signIn.isEmpty() || hasKeys())) {
-            return chain;
-        }
-        if (signIn.filter(SignIn::isWithCode).isPresent()) { // the AWS CLI asks for the code, and keeps what it got
-            return ProcessCredentialsProvider.builder()
-                    .command(List.of("sh", "-c", EXPORT_CREDENTIALS, "sh", AwsSettings.decodedProfile(name))).build();
-        }
-        return ProfileCredentialsProvider.builder().profileFile(files).profileName(name).build();
+        endpoints.checkSignIn();
+        Caller caller = new Caller(found, profile);
+        Credentials credentials = new Credentials(endpoints, caller);
+        return new Connection(caller, transport, () -> transport.signIn(credentials::resolveCredentials), endpoints);
     }
 
     private static boolean hasKeys() {
         return Stream.of(SdkSystemSetting.AWS_ACCESS_KEY_ID, SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE)
-                .anyMatch(CredentialChain::isSet);
+                .anyMatch(Credentials::isSet);
     }
 
     /** Makes something of the user's settings. What the SDK throws then is about a setting, of whatever class it is. */
@@ -170,7 +122,7 @@ public final class Connection {
     public static void warmUp(Optional<URI> endpoint) {
         ProfileFile none = ProfileFile.aggregator().build();
         new Connection(new Caller(Region.EU_CENTRAL_1.id(), Optional.empty()), new Transport(Optional.empty()),
-                AnonymousCredentialsProvider.create(), new Endpoints(endpoint, Map.of(), none, ""), Optional.empty()).forReading().close();
+                AnonymousCredentialsProvider.create(), new Endpoints(endpoint, Map.of(), none, "")).forReading().close();
     }
 
     /** The endpoint that the environment names. Empty for AWS itself. */
@@ -265,11 +217,10 @@ public final class Connection {
         return configured(() -> {
             Optional<URI> named = endpoints.of(variable);
             named.ifPresent(builder::endpointOverride);
-            Supplier<C> made = () -> builder.region(region).credentialsProvider(credentials).httpClient(http(named))
+            return endpoints.building(() -> builder.region(region).credentialsProvider(credentials).httpClient(http(named))
                     .overrideConfiguration(c -> more.accept(c.defaultProfileFile(endpoints.files())
                             .defaultProfileName(endpoints.profile())
-                            .addExecutionInterceptor(calls).addExecutionInterceptor(transport.log()))).build();
-            return process.isEmpty() ? made.get() : process.get().during(List.of(variable), made);
+                            .addExecutionInterceptor(calls).addExecutionInterceptor(transport.log()))).build());
         });
     }
 

@@ -2,14 +2,12 @@ package aws;
 
 import aws.AwsFailure.Kind;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.endpoint.DualstackEnabledProvider;
 import software.amazon.awssdk.awscore.endpoint.FipsEnabledProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.EndpointTag;
 import software.amazon.awssdk.regions.Region;
@@ -17,9 +15,7 @@ import software.amazon.awssdk.regions.ServiceEndpointKey;
 import software.amazon.awssdk.regions.ServiceMetadata;
 
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +32,16 @@ import java.util.function.Supplier;
 record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile files, String profile) {
     static final String OF_ALL = "AWS_ENDPOINT_URL";
     private static final String IGNORE = "ignore_configured_endpoint_urls";
+    private static final String IGNORE_PROPERTY =
+            SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property();
+
+    /** The system properties and variables of the services that the SDK asks for credentials. */
+    private static final Map<String, String> OF_SIGN_IN =
+            Map.of(
+                    "aws.endpointUrlSts", "AWS_ENDPOINT_URL_STS",
+                    "aws.endpointUrlSso", "AWS_ENDPOINT_URL_SSO",
+                    "aws.endpointUrlSsoOidc", "AWS_ENDPOINT_URL_SSO_OIDC",
+                    "aws.endpointUrlSignin", "AWS_ENDPOINT_URL_SIGNIN");
 
     /** What the AWS files say of the profile, if they know it. */
     Optional<Profile> said() {
@@ -71,7 +77,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
     }
 
     /** Whether neither environment nor profile may name an endpoint. */
-    boolean areIgnored() {
+    private boolean areIgnored() {
         if (option.isPresent()) {
             return false;
         }
@@ -115,7 +121,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                 .flatMap(section -> section.property(ofService))
                 .or(() -> said().flatMap(p -> p.property(ofService)))
                 .or(() -> said().flatMap(p -> p.property(ProfileProperty.ENDPOINT_URL)))
-                .map(value -> url(Kind.BAD_PROFILE, SignIn.shown(profile), value));
+                .map(value -> url(Kind.BAD_PROFILE, "profile " + profile, value));
     }
 
     /**
@@ -127,7 +133,7 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                 .orElseThrow(() ->
                         AwsFailure.badSetting(
                                 Kind.BAD_PROFILE,
-                                SignIn.shown(profile),
+                                "profile " + profile,
                                 "the AWS config files have no section [services " + name + "]"));
     }
 
@@ -145,101 +151,43 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
                                         + " http://127.0.0.1:4566)"));
     }
 
+    /** Reports an invalid endpoint of a sign-in service before any call is made. */
+    void checkSignIn() {
+        OF_SIGN_IN.values().forEach(this::of);
+    }
+
     /**
-     * What a profile says, as properties of the process that hold while the SDK makes a client.
-     * Each client reads the AWS files once more by itself, whatever it is told, and refuses what
-     * only the AWS CLI understands there. So it finds none.
+     * Builds a client that has its endpoint already. The SDK would use an empty variable as URL.
      */
-    static final class ProcessSettings {
-        private static final Object PROCESS = new Object();
-        private static final String NOWHERE = "/dev/null";
-        private static final String IGNORES =
-                SdkSystemSetting.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS.property();
+    <T> T building(Supplier<T> client) {
+        return withProperties(new HashMap<>(Map.of(IGNORE_PROPERTY, "true")), client);
+    }
 
-        /** The services that the SDK itself asks for credentials. */
-        private static final Map<String, String> ENDPOINTS =
-                Map.of(
-                        "aws.endpointUrlSts", "AWS_ENDPOINT_URL_STS",
-                        "aws.endpointUrlSso", "AWS_ENDPOINT_URL_SSO",
-                        "aws.endpointUrlSsoOidc", "AWS_ENDPOINT_URL_SSO_OIDC",
-                        "aws.endpointUrlSignin", "AWS_ENDPOINT_URL_SIGNIN");
-
-        private static final Map<SdkSystemSetting, String> KINDS =
-                Map.of(
-                        SdkSystemSetting.AWS_USE_FIPS_ENDPOINT, ProfileProperty.USE_FIPS_ENDPOINT,
-                        SdkSystemSetting.AWS_USE_DUALSTACK_ENDPOINT,
-                                ProfileProperty.USE_DUALSTACK_ENDPOINT);
-
-        private final Map<String, String> properties =
-                new HashMap<>(
-                        Map.of("aws.configFile", NOWHERE, "aws.sharedCredentialsFile", NOWHERE));
-
-        private final Endpoints endpoints;
-        private volatile boolean hasCredentials;
-
-        ProcessSettings(Endpoints endpoints) {
-            this.endpoints = endpoints;
-            ENDPOINTS.forEach((property, variable) ->
-                    endpoints
-                            .of(variable)
-                            .ifPresent(url -> properties.put(property, url.toString())));
-            properties.put(IGNORES, String.valueOf(endpoints.areIgnored()));
-            Map<String, String> said = endpoints.said().map(Profile::properties).orElse(Map.of());
-            KINDS.forEach((setting, name) -> {
-                if (said.containsKey(name) && setting.getStringValue().isEmpty()) {
-                    properties.put(setting.property(), said.get(name));
-                }
-            });
+    /**
+     * Gets the first credentials. For roles and SSO the SDK builds clients of its own, which only
+     * system properties can configure. Without a region they ignore any endpoint, and call AWS.
+     */
+    <T> T signingIn(String region, Supplier<T> credentials) {
+        Map<String, String> properties = new HashMap<>();
+        OF_SIGN_IN.forEach((property, variable) ->
+                of(variable).ifPresent(url -> properties.put(property, url.toString())));
+        properties.put(IGNORE_PROPERTY, String.valueOf(properties.isEmpty()));
+        if (SdkSystemSetting.AWS_REGION.getStringValue().orElse("").isBlank()) {
+            properties.put(SdkSystemSetting.AWS_REGION.property(), region);
         }
+        return withProperties(properties, credentials);
+    }
 
-        /**
-         * The credentials of the profile. To assume a role or to sign on, the SDK makes clients of
-         * its own with the first ones.
-         */
-        AwsCredentials credentials(AwsCredentialsProvider sdk) {
-            if (hasCredentials) {
-                return sdk.resolveCredentials();
-            }
-            AwsCredentials credentials = during(ENDPOINTS.values(), sdk::resolveCredentials);
-            hasCredentials = true;
-            return credentials;
-        }
-
-        /**
-         * @param variables name the endpoints of the clients that are made
-         */
-        <T> T during(Collection<String> variables, Supplier<T> made) {
-            Map<String, String> settings = new HashMap<>(properties);
-            boolean isAnyCleared = variables.stream().anyMatch(it -> isCleared(endpoints.env, it));
-            if (isAnyCleared && variables.stream().allMatch(it -> endpoints.of(it).isEmpty())) {
-                settings.put(IGNORES, "true"); // The SDK would take the empty value for a URL.
-            }
-            synchronized (PROCESS) {
-                Map<String, String> before = new HashMap<>();
-                settings.forEach(
-                        (name, value) -> before.put(name, System.setProperty(name, value)));
-                try {
-                    return made.get();
-                } finally {
-                    before.forEach(ProcessSettings::restore);
-                }
-            }
-        }
-
-        private static void restore(String property, String value) {
-            if (value == null) {
-                System.clearProperty(property);
-            } else {
-                System.setProperty(property, value);
-            }
-        }
-
-        /** The user's own files: config and credentials. */
-        static List<Path> files() {
-            synchronized (PROCESS) {
-                return List.of(
-                        ProfileFileLocation.configurationFilePath(),
-                        ProfileFileLocation.credentialsFilePath());
+    /** The properties are set only for this call, because one process may use two profiles. */
+    private <T> T withProperties(Map<String, String> properties, Supplier<T> call) {
+        properties.put(ProfileFileSystemSetting.AWS_PROFILE.property(), profile);
+        synchronized (Endpoints.class) {
+            Map<String, String> before = new HashMap<>();
+            properties.forEach((name, value) -> before.put(name, System.setProperty(name, value)));
+            try {
+                return call.get();
+            } finally {
+                before.forEach((name, old) -> System.getProperties().compute(name, (_, _) -> old));
             }
         }
     }

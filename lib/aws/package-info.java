@@ -4,10 +4,9 @@
 //SOURCES CaBundle.java
 //SOURCES CallLog.java
 //SOURCES Connection.java
-//SOURCES CredentialChain.java
+//SOURCES Credentials.java
 //SOURCES Endpoints.java
 //SOURCES FlatReply.java
-//SOURCES IncompleteProfile.java
 //SOURCES KeyStates.java
 //SOURCES Pages.java
 //SOURCES PermanentRefusal.java
@@ -15,7 +14,6 @@
 //SOURCES Proxies.java
 //SOURCES ReplyCheck.java
 //SOURCES Retries.java
-//SOURCES SignIn.java
 //SOURCES SignedReads.java
 //SOURCES Transport.java
 //DEPS software.amazon.awssdk:ec2:2.59.7@fatjar

@@ -41,8 +41,6 @@ public enum ProblemCode implements ReportCode {
     BAD_SETTING("an AWS environment variable, profile or configuration file has an invalid value", "correct the setting"),
     REGION_CONFLICT("AWS_DEFAULT_REGION differs from the region of --profile; the profile's region is used, unlike in the AWS CLI",
             "specify the region: --region REGION"),
-    OTHER_IDENTITY("a configured role gave no credentials, so other ones are used",
-            "repair that role, or remove its settings"),
     GARBLED_REPLY("GarbledReply", "a truncated or non-EC2 response was ignored", "run the command again"),
     NOT_MADE("NotMade", "EC2 accepted a request but did not complete it", "run the command again"),
     LIVE_QUORUM(

@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import cluster.CommandWords;
 import cluster.Generation;
-import java.util.function.Consumer;
 
 /** The options that say where AWS is, as whom it is asked, and which readers must be satisfied. */
 public final class AwsOptions {
@@ -52,9 +51,8 @@ public final class AwsOptions {
         return isDebug;
     }
 
-    Connection connect(Map<String, String> env, Consumer<String> onOtherIdentity) {
-        Connection opened = Connection.open(Optional.ofNullable(region), Optional.ofNullable(profile), Optional.ofNullable(endpoint), env,
-                onOtherIdentity);
+    Connection connect(Map<String, String> env) {
+        Connection opened = Connection.open(Optional.ofNullable(region), Optional.ofNullable(profile), Optional.ofNullable(endpoint), env);
         disputedRegion = ignoredRegion(env, opened.region()).map(ignored -> opened.region());
         return opened;
     }
@@ -70,10 +68,9 @@ public final class AwsOptions {
     }
 
     /** The same, in another region and perhaps with another profile. */
-    Connection connect(Map<String, String> env, String otherRegion, Optional<String> otherProfile,
-            Consumer<String> onOtherIdentity) {
+    Connection connect(Map<String, String> env, String otherRegion, Optional<String> otherProfile) {
         return Connection.open(Optional.of(otherRegion), otherProfile.or(() -> Optional.ofNullable(profile)),
-                Optional.ofNullable(endpoint), env, onOtherIdentity);
+                Optional.ofNullable(endpoint), env);
     }
 
     /** The region that options and environment name; {@code *} where nobody would know without asking. */

@@ -20,7 +20,6 @@ public final class AwsSession {
     private final Stop stop;
     private final Consumer<String> say;
     private final Consumer<Connection> onOpen;
-    private final Consumer<String> onOtherIdentity;
     private Connection connection;
     private Ec2Queries queries;
     private Optional<ClusterSearch> search = Optional.empty();
@@ -31,9 +30,7 @@ public final class AwsSession {
             Console console,
             Stop stop,
             Consumer<String> say,
-            Consumer<Connection> onOpen,
-            Consumer<String> onOtherIdentity) {
-        this.onOtherIdentity = onOtherIdentity;
+            Consumer<Connection> onOpen) {
         this.aws = aws;
         this.coversAllClusters = coversAllClusters;
         this.console = console;
@@ -44,7 +41,7 @@ public final class AwsSession {
 
     public Connection connection() {
         if (connection == null) {
-            connection = prepare(aws.connect(console.env(), onOtherIdentity));
+            connection = prepare(aws.connect(console.env()));
             onOpen.accept(connection);
         }
         return connection;
@@ -66,7 +63,7 @@ public final class AwsSession {
 
     /** Opens a separate connection to another region, optionally with another profile. */
     public Connection connect(String region, Optional<String> profile) {
-        return prepare(aws.connect(console.env(), region, profile, onOtherIdentity));
+        return prepare(aws.connect(console.env(), region, profile));
     }
 
     private Connection prepare(Connection opened) {

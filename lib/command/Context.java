@@ -158,8 +158,7 @@ public final class Context {
                             console,
                             stop,
                             this::say,
-                            this::opened,
-                            warning -> warn(ProblemCode.OTHER_IDENTITY, warning));
+                            this::opened);
         }
         return session;
     }

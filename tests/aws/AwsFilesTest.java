@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * AWS files are read as the AWS CLI reads them. Connections are only made here, and call nobody.
+ * What the SDK cannot read in the AWS files is an error. Connections are only made here, and call
+ * nobody.
  */
 class AwsFilesTest {
     @TempDir private Path folder;
@@ -66,21 +67,14 @@ class AwsFilesTest {
             strings = {
                 "[profile prod]\nregion = eu-west-3",
                 "[profile prod]\r\nregion=eu-west-3\r\n",
-                "[profile prod]\nREGION = eu-west-3",
-                "[profile prod]\n  region = eu-west-3\n  output = json",
-                "[profile prod]\n\toutput = json\n\tRegion = eu-west-3",
-                "[profile \"prod\"]\nregion = eu-west-3",
-                "[profile 'prod']\nregion = eu-west-3",
                 "[profile   prod]\nregion = eu-west-3",
-                "[profile prod]\nregion: eu-west-3",
-                "[profile prod]\nregion = \"eu-west-3\"",
-                "[profile prod]\nregion = 'eu-west-3'",
+                "[profile prod]\nregion = eu-west-3\n[profile 'a b']\n[profile c]\nREGION = x",
                 "# mine\n"
                         + "[default]\n"
                         + "region = eu-west-1\n\n"
                         + "[profile prod]\n"
                         + "s3 =\n"
-                        + "  Region = x\n"
+                        + "  region = x\n"
                         + "region = eu-west-3"
             })
     void the_region_of_a_profile_is_found(String config) throws IOException {
@@ -88,18 +82,29 @@ class AwsFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-16, UTF-16",
-        "UTF-16LE, UTF-16",
-        "UTF-16BE, UTF-16",
-        "UTF-8, UTF-8 with a byte-order mark"
-    })
-    void an_encoding_that_aws_does_not_read_is_named(String saved, String named)
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-8"})
+    void an_encoding_that_aws_does_not_read_is_refused(String saved) throws IOException {
+        byte[] config = "\ufeff[profile prod]\nregion = eu-west-3".getBytes(Charset.forName(saved));
+        mustFail(config, "as UTF-8 without a byte-order mark");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    [profile prod];  region = eu-west-3                    | line 2 is neither
+                    [profile prod];region: eu-west-3                       | line 2 is neither
+                    [profile prod];credential_process: vault --role=ops    | line 2 is neither
+                    [profile prod];[profile "prod"];role_arn = r           | line 2 is neither
+                    [profile prod];region = "eu-west-3"                    | is not a valid region
+                    [profile prod];Endpoint_URL = http://127.0.0.1:1       | prod: BAD_SETTING: write 'Endpoint_URL' in lower
+                    [profile prod];source_profile = b;[profile b];ROLE_ARN = r | b: BAD_SETTING: write 'ROLE_ARN' in lower
+                    [profile prod];services = s;[services s];EC2 =;  endpoint_url = x | write 'EC2.endpoint_url' in lower
+                    """)
+    void what_only_the_aws_cli_reads_is_never_skipped(String config, String why)
             throws IOException {
-        String mark = saved.equals("UTF-8") ? "\ufeff" : "";
-        byte[] config =
-                (mark + "[profile prod]\nregion = eu-west-3").getBytes(Charset.forName(saved));
-        mustFail(config, "saved as " + named + ",");
+        mustFail(config.replace(';', '\n').getBytes(StandardCharsets.UTF_8), why);
     }
 
     @Test
@@ -110,24 +115,16 @@ class AwsFilesTest {
     }
 
     @Test
-    void a_profile_name_can_have_a_space() throws IOException {
+    void the_roles_of_source_profiles_are_found_also_in_a_circle() throws IOException {
         String config =
-                "[profile \"My Prod\"]\nregion = eu-west-3\nrole_arn = r\nsource_profile = My Keys\n[profile 'My Keys']\nrole_arn = k";
+                "[profile a]\nrole_arn = r\nsource_profile = b\n[profile b]\nrole_arn = k\nsource_profile = a";
         System.setProperty(
                 "aws.configFile", Files.writeString(folder.resolve("config"), config).toString());
 
-        assertEquals(
-                "eu-west-3",
-                Connection.open(
-                                Optional.empty(),
-                                Optional.of("My Prod"),
-                                Optional.empty(),
-                                Map.of())
-                        .region());
-        assertEquals(List.of("r", "k"), AwsSettings.roles(Optional.of("My Prod"), Map.of()));
+        assertEquals(List.of("r", "k"), AwsSettings.roles(Optional.of("a"), Map.of()));
         AwsFailure unknown =
                 assertThrows(AwsFailure.class, () -> AwsSettings.checked(Map.of(), "other"));
-        assertEquals(Set.of("My Prod", "My Keys"), Set.copyOf(unknown.profiles()));
+        assertEquals(Set.of("a", "b"), Set.copyOf(unknown.profiles()));
     }
 
     private void mustFail(byte[] config, String why) throws IOException {

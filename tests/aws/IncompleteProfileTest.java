@@ -47,29 +47,29 @@ class IncompleteProfileTest {
             delimiter = '|',
             textBlock =
                     """
-                    aws_access_key_id=x;aws_secret_access_key= | prod has an empty aws_secret_access_key
-                    aws_access_key_id=;aws_secret_access_key=hush | prod has an empty aws_access_key_id
-                    aws_access_key_id=x | prod has no aws_secret_access_key
-                    aws_secret_access_key=hush | prod has no aws_access_key_id
-                    aws_session_token=hush | prod has no aws_access_key_id
-                    credential_process= | prod has an empty credential_process
-                    login_session= | prod has an empty login_session
-                    sso_session= | prod has an empty sso_session
-                    sso_start_url=x;sso_region=x;sso_account_id=1 | prod has no sso_role_name
-                    sso_session=s;[sso-session s];sso_start_url=x | prod has no sso_region
-                    sso_account_id=1 | prod has no sso_start_url
-                            role_arn=x | prod has no source_profile
-                    role_arn=;source_profile=b | prod has an empty role_arn
-                    role_arn=x;credential_source= | prod has an empty credential_source
-                    role_arn=x;web_identity_token_file= | prod has an empty web_identity_token_file
-                    web_identity_token_file=x | prod has no role_arn
-                    role_arn=x;source_profile=b | prod has a source_profile that does not exist
-                    role_arn=x;source_profile=b;[profile b];aws_access_key_id= | b has an empty aws_access
+                    aws_access_key_id=x;aws_secret_access_key= | Secret access key cannot be blank
+                    aws_access_key_id=;aws_secret_access_key=hush | Access key ID cannot be blank
+                    aws_access_key_id=x | property 'aws_secret_access_key' was not configured
+                    aws_secret_access_key=hush | no credentials for profile 'prod'
+                    aws_session_token=hush | property 'aws_access_key_id' was not configured
+                    credential_process= | the process printed nothing
+                    login_session= | login
+                    sso_session= | property 'sso_account_id' was not configured
+                    sso_start_url=x;sso_region=x;sso_account_id=1 | property 'sso_role_name' was not configured
+                    sso_session=s;sso_account_id=1;sso_role_name=r;[sso-session s];sso_start_url=x | sso_region' must be set
+                    role_arn=x | role_arn of 'prod' needs a source_profile
+                    role_arn=x;aws_access_key_id=x;aws_secret_access_key=hush | role_arn of 'prod' needs a source_profile
+                    role_arn=x;source_profile=b;sso_session=s | role_arn of 'prod' needs a source_profile
+                    role_arn=x;credential_source= | credential_source
+                    web_identity_token_file=x | no credentials for profile 'prod'
+                    role_arn=x;source_profile=b | source profile has no credentials
+                    role_arn=x;source_profile=b;[profile b];aws_access_key_id= | was not configured for 'b'
                     """)
     void the_error_names_the_profile_and_the_setting(String settings, String error)
             throws IOException {
         Harness.Ran ran = verify(settings, Map.of(), "--profile", "prod").mustEnd("unknown", 22);
-        assertTrue(ran.err().contains("NoCredentials: profile " + error), ran.err());
+        assertTrue(ran.err().contains("getting credentials for profile prod: "), ran.err());
+        assertTrue(ran.err().contains(error), ran.err());
         assertFalse(ran.shown().contains("hush"), ran.shown());
     }
 

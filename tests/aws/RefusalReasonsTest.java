@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.StateStore;
@@ -69,8 +70,8 @@ class RefusalReasonsTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"other, 22, NoCredentials", "default, 0, Using profile default instead"})
-    void a_refused_service_account_is_named(String profile, int exitCode, String result)
+    @ValueSource(strings = {"other", "default"})
+    void a_refused_service_account_is_named_and_no_profile_replaces_it(String profile)
             throws Exception {
         String reason = "Not authorized to perform sts:AssumeRoleWithWebIdentity";
         String keys = "[" + profile + "]\naws_access_key_id = x\naws_secret_access_key = x\n";
@@ -100,8 +101,8 @@ class RefusalReasonsTest {
 
         Processes.Ended ended = Processes.run(home, env, command.toArray(String[]::new));
 
-        assertEquals(exitCode, ended.code(), ended.err());
-        for (String expected : List.of(result, ROLE, reason, "trust policy")) {
+        assertEquals(22, ended.code(), ended.err());
+        for (String expected : List.of("getting credentials", ROLE, reason, "trust policy")) {
             assertTrue(ended.err().contains(expected), ended.err());
             assertTrue(ended.out().contains(expected), ended.out());
         }

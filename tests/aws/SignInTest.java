@@ -163,7 +163,7 @@ class SignInTest {
         profile(
                 "exported",
                 "credential_process = aws configure export-credentials --profile old\n",
-                "aws sso login --profile old");
+                "aws sts get-caller-identity --profile exported");
         profile(
                 "missing",
                 "credential_process = sh -c 'echo vault: not found >&2; exit 127'\n",
@@ -185,11 +185,15 @@ class SignInTest {
         assertEquals(expected, lines, told.toString());
         told.values().stream()
                 .filter(text -> !text.endsWith("nothing"))
-                .forEach(text -> assertTrue(text.startsWith("looking: NoCredentials: the "), text));
+                .forEach(text ->
+                        assertTrue(text.contains(": getting credentials for profile "), text));
         assertTrue(
-                told.get("code").contains("requires an MFA code: no terminal"), told.get("code"));
+                told.get("code").matches(".*needs an MFA code.*: no terminal.*"), told.get("code"));
         assertTrue(
                 signed.toString().contains("FROM-THE-CLI"), "whose code the AWS CLI has asked for");
+        for (String profile : List.of("never", "old", "new-never", "new-bare", "chain")) {
+            assertTrue(told.get(profile).contains("SSO session has expired"), told.get(profile));
+        }
         assertTrue(told.get("missing").contains("vault: not found"), told.get("missing"));
         assertTrue(told.get("process").contains(": no ticket"), told.get("process"));
     }
