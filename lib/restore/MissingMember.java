@@ -19,8 +19,9 @@ import java.util.Set;
  */
 public record MissingMember(Problem refusal, Optional<Proposal> instead) {
 
-    static Optional<MissingMember> of(
-            Problem refusal, List<EtcdCluster> statuses, Set<String> etcds, Proposals proposals) {
+    public static Optional<MissingMember> of(
+            Problem refusal, Set<String> etcds, Proposals proposals) {
+        List<EtcdCluster> statuses = proposals.statuses(etcds);
         boolean haveQuorum =
                 statuses.stream().allMatch(etcd -> etcd.verdict().compareTo(Verdict.DEGRADED) <= 0);
         if (!haveQuorum || !refusal.is(ProblemCode.NOTHING_LOST, ProblemCode.NO_RESTORABLE_SET)) {

@@ -246,9 +246,9 @@ public final class Proposals {
                         () -> refused(Kind.CREATE_EMPTY, choice.whyNoEmptyVolume(member), words));
     }
 
-    /** What to do instead, if a restore from a set is refused because only a member is missing. */
-    public Optional<MissingMember> missingMember(Problem refusal, Set<String> etcds) {
-        return MissingMember.of(refusal, choice(etcds).statuses(), etcds, this);
+    /** Includes the etcd clusters that are known only from their snapshots. */
+    List<EtcdCluster> statuses(Set<String> etcds) {
+        return choice(etcds).statuses();
     }
 
     /** {@link #ofNothing(Set, String)} for one etcd cluster. */

@@ -1,6 +1,5 @@
 package restore;
 
-import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Generation;
@@ -200,12 +199,7 @@ final class RestoreChoice {
                                 cluster),
                 isAtRisk
                         ? "correct the tags before a node restarts: fix-tags"
-                        : goingBackTo("NAME"));
-    }
-
-    static String goingBackTo(String set) {
-        return "to take a running cluster back to a snapshot set, use recover --to "
-                + CommandWords.quoted(set);
+                        : RestoreGuards.goingBackTo("NAME"));
     }
 
     /**
@@ -267,7 +261,7 @@ final class RestoreChoice {
                     ProblemCode.NOTHING_LOST,
                     set,
                     "no etcd cluster in the snapshot set has lost quorum",
-                    goingBackTo(set));
+                    RestoreGuards.goingBackTo(set));
         }
         String newest = String.join(", ", names.stream().limit(5).toList());
         return Problem.error(

@@ -365,7 +365,7 @@ final class RestoreGuards {
                         + " --empty. If quorum really is lost, stop every"
                         + " control-plane node first";
         if (request.isFromSet() && plan.status().isAtHome(facts)) {
-            hint = RestoreChoice.goingBackTo(Restores.source(request.restore()));
+            hint = goingBackTo(Restores.source(request.restore()));
         }
         refuse(
                 ProblemCode.LIVE_QUORUM,
@@ -375,6 +375,11 @@ final class RestoreGuards {
                         + ", so a quorum may be up. Adding snapshot data to it can lose"
                         + " acknowledged writes",
                 hint);
+    }
+
+    static String goingBackTo(String set) {
+        return "to take a running cluster back to a snapshot set, use recover --to "
+                + CommandWords.quoted(set);
     }
 
     /** The number of members that run on a survivor or on a volume from this restore. */

@@ -1,5 +1,6 @@
 package restore;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,8 @@ import cluster.PlannedChange.Action;
 import cluster.LiveTags;
 import cluster.Membership;
 import cluster.OwnTags;
+import cluster.Problem;
+import cluster.ProblemCode;
 import sets.Labels;
 
 /**
@@ -64,6 +67,37 @@ final class Retirement {
         boolean tooLong = originals().keySet().stream().anyMatch(k -> OwnTags.parked(k).length() > LONGEST_KEY)
                 || RETIRED_NAME.length() + originals().getOrDefault(LiveTags.NAME, "").length() > LONGEST_VALUE;
         return tooLong ? Optional.of("one of the volume's tags is too long to be stashed") : Optional.empty();
+    }
+
+    /**
+     * The refusal to remove the tags of a volume that etcd may be using. {@code StopFirst} replaces
+     * its hint with one command for all nodes, but only if every holder is a control-plane node.
+     */
+    static Problem stillAttached(Volume volume, String description, String instance) {
+        String because = "Changing tags does not stop etcd from using it";
+        return stillAttached(volume, description, instance, because);
+    }
+
+    static Problem stillAttached(
+            Volume volume, String description, String instance, String because) {
+        return Problem.error(
+                ProblemCode.STILL_ATTACHED,
+                volume.id(),
+                description + " is attached to running instance " + instance + ". " + because,
+                "stop etcd, but leave the node running: . runbooks/commands.sh; "
+                        + etcdForCommands(volume)
+                        + "stop_etcd "
+                        + instance);
+    }
+
+    /** The runbooks' commands act on main unless ETCD names another etcd cluster. */
+    private static String etcdForCommands(Volume volume) {
+        for (String etcd : List.of("events", "cilium", "leases")) {
+            if (volume.isTaggedFor(etcd)) {
+                return "ETCD=" + etcd + " ";
+            }
+        }
+        return "";
     }
 
     PlannedChange park() {

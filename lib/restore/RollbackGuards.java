@@ -128,7 +128,7 @@ final class RollbackGuards {
     private void checkNewVolume(Trace created) {
         String description = "the new volume of " + created.of();
         facts.runningHolderOf(created.volume())
-                .map(holder -> VolumeGuards.stillAttached(created.volume(), description, holder))
+                .map(holder -> Retirement.stillAttached(created.volume(), description, holder))
                 .ifPresent(refusals::add);
         if (created.isRetired()) {
             refuse(

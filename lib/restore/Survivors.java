@@ -307,7 +307,7 @@ final class Survivors {
     }
 
     private static Problem mustStop(String member, Volume volume, String node) {
-        return VolumeGuards.stillAttached(
+        return Retirement.stillAttached(
                 volume,
                 "the surviving volume of " + member,
                 node,

@@ -190,7 +190,7 @@ final class VolumeGuards {
         if (!isBlank || !isForeign && EtcdTag.isOn(volume)) {
             facts.runningHolderOf(volume)
                     .filter(any -> !VolumeHealth.isOutOfUse(volume, facts))
-                    .map(instance -> stillAttached(volume, description, instance))
+                    .map(instance -> Retirement.stillAttached(volume, description, instance))
                     .ifPresent(refusals::add);
         }
         for (Reason.Code code : List.of(Reason.Code.TWO_ETCD_TAGS, Reason.Code.FOREIGN_CLUSTER)) {
@@ -206,37 +206,6 @@ final class VolumeGuards {
                     impossible.get(),
                     ProblemCode.CANNOT_PARK.remedy());
         }
-    }
-
-    /**
-     * The refusal to remove the tags of a volume that etcd may be using. {@code StopFirst} replaces
-     * its hint with one command for all nodes, but only if every holder is a control-plane node.
-     */
-    static Problem stillAttached(Volume volume, String description, String instance) {
-        String because = "Changing tags does not stop etcd from using it";
-        return stillAttached(volume, description, instance, because);
-    }
-
-    static Problem stillAttached(
-            Volume volume, String description, String instance, String because) {
-        return Problem.error(
-                ProblemCode.STILL_ATTACHED,
-                volume.id(),
-                description + " is attached to running instance " + instance + ". " + because,
-                "stop etcd, but leave the node running: . runbooks/commands.sh; "
-                        + etcdForCommands(volume)
-                        + "stop_etcd "
-                        + instance);
-    }
-
-    /** The runbooks' commands act on main unless ETCD names another etcd cluster. */
-    private static String etcdForCommands(Volume volume) {
-        for (String etcd : List.of("events", "cilium", "leases")) {
-            if (volume.isTaggedFor(etcd)) {
-                return "ETCD=" + etcd + " ";
-            }
-        }
-        return "";
     }
 
     /**

@@ -173,7 +173,7 @@ public final class RestoreRun {
         Optional<MissingMember> missing =
                 planner.request().isEmptyVolume()
                         ? Optional.empty()
-                        : planner.proposals(facts).missingMember(refusal, ops.scope().etcds());
+                        : MissingMember.of(refusal, ops.scope().etcds(), planner.proposals(facts));
         missing.flatMap(MissingMember::instead)
                 .ifPresent(instead -> report.next(ops.commands().withStore(instead.words())));
         if (report.next().isEmpty()) {
