@@ -47,7 +47,6 @@ public final class TagRepair {
     /** Reports the counts too. */
     public Proposal propose() {
         report.count("volumes_read", facts.volumes().size());
-        report.count("volumes_to_mend", fixes.fixes().size());
         report.count("volumes_to_fix", fixes.fixes().size());
         report.count("refusals", fixes.refusals().size());
         DuplicateChoices choices = new DuplicateChoices(ops, facts, cluster, fixes);
