@@ -30,7 +30,7 @@ public sealed interface CommandStep extends Step {
 
     List<String> arguments();
 
-    /** The command line. The plan ids of recover are computed from it. */
+    /** The command line. */
     default List<String> words() {
         List<String> words = new ArrayList<>(List.of(command().alias()));
         words.addAll(arguments());

@@ -55,7 +55,7 @@ public record NodeStep(
         return operation.effects.contains(effect);
     }
 
-    /** The function and its arguments. The plan ids of recover are computed from them. */
+    /** The function and its arguments. */
     public List<String> words() {
         List<String> words = new ArrayList<>(List.of(operation.name().toLowerCase(Locale.ROOT)));
         words.addAll(targets);

@@ -325,7 +325,7 @@ class RestoreSpecTest {
         }
     }
 
-    /** Without the spec, the first run sends the same requests as 0.7.0, which ignored its key. */
+    /** The first run does not read the spec, so it does not know the key. */
     @Test
     void a_restore_that_began_with_the_old_key_keeps_its_plan_and_its_volume() {
         try (RestoreFixture account = RestoreFixture.start(LOST)) {
