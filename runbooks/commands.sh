@@ -368,24 +368,6 @@ run_job() { # node, file
     if repeatably_on_node "$1" "$node_job" </dev/null >"$2"; then echo 0; else echo $?; fi >"$2.status"
 }
 
-# Prints INSTANCE=HOST for each node, for at_address.
-ssh_targets() ( # node...
-    for node; do
-        if connect "$node"; then select_link "$node" && read -r host user <"$link.route"; else host=$(addresses "$node") || exit; fi
-        echo "$node=$host"
-    done
-)
-
-at_address() ( # [instance=]address, command...
-    instance=${1%%=*} address=${1#*=} && shift
-    select_link "$instance"
-    if [ "$address" = None ] || grep -qsF "$address " "$link.route"; then
-        on_node "$instance" "$@"
-    else
-        node_script "$instance" "$@" | node_ssh "$address" -oConnectTimeout=30 sudo sh
-    fi
-)
-
 # Prints what the first node answers that can. etcd answers a read only when it has a leader.
 on_any_node() { # command...
     all=$(nodes) || return
@@ -1364,10 +1346,6 @@ restart_there() { # etcd or kube-apiserver, node...
 # etcdctl 3.6 prints null for a member that does not answer.
 statuses() { # node...
     call_nodes "$@" -- etcdctl endpoint status --write-out json | jq -s 'map(.[]?.Status)'
-}
-
-statuses_at() { # address...
-    for address; do at_address "$address" etcdctl endpoint status --write-out json; done | jq -s 'map(.[]?.Status)'
 }
 
 # Succeeds when etcd on all these nodes is one cluster with one leader and the same data. Each member hashes its data up to

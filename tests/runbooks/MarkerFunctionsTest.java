@@ -177,7 +177,7 @@ class MarkerFunctionsTest {
         }
 
         assertEquals(
-                "at_address call_node call_node_repeatably call_nodes on_any_node"
+                "call_node call_node_repeatably call_nodes on_any_node"
                         + " repeatably_on_node run_job stop_nodes",
                 String.join(" ", senders),
                 "use call_node or call_nodes, which quote their arguments");
@@ -189,11 +189,11 @@ class MarkerFunctionsTest {
                 run(
                         "sh",
                         Map.of(),
-                        "on_node i-1 true; at_address other.invalid true; pipe_to_inbox i-1 vol-1 true");
+                        "on_node i-1 true; pipe_to_inbox i-1 vol-1 true");
 
         List<String> connections =
                 effects.sshCalls().stream().filter(call -> call.contains("sudo sh")).toList();
-        assertEquals(5, connections.size(), effects.toString());
+        assertEquals(4, connections.size(), effects.toString());
         connections.forEach(call -> assertTrue(call.contains(" -oForwardAgent=no "), call));
     }
 
