@@ -35,6 +35,10 @@ public record NodeStep(
         START_QUORUM(Effect.STARTS),
         START_ALL(Effect.STARTS, Effect.COMPARES),
         START_NODES(Effect.BOOTS, Effect.STARTS),
+        /**
+         * START_ALL leaves a running etcd alone, even under another member's name. STOP_ETCD could
+         * stop a quorum that still serves under the names that it read before the tags went wrong.
+         */
         RESTART_ETCD(Effect.RESTARTS, Effect.COMPARES),
         JOIN_IN_TURN(Effect.STOPS, Effect.STARTS, Effect.COMPARES),
         DETACH_UNUSED;
