@@ -63,8 +63,8 @@ record NewVolumes(
     }
 
     /**
-     * The settings that the plan id covers. It omits a key from the spec, so that a second run
-     * has the same id whether or not that key works, and whether or not it reads the spec.
+     * The settings that the plan id covers. It omits a key from the spec, so that a second run has
+     * the same id whether or not that key works, and whether or not it reads the spec.
      */
     VolumeSpec planned(MemberSource source) {
         VolumeSpec spec = spec(source);

@@ -309,17 +309,12 @@ public final class Proposals {
      * @param byHand the member that the operator named for one volume
      */
     public Proposal ofTags(Set<String> etcds, Optional<ByHand> byHand) {
-        return ofTags(fixes(etcds, byHand));
+        return fixes(etcds, byHand).proposal();
     }
 
     /** The repairs that {@code fix-tags} finds for each volume. */
     public TagFixes fixes(Set<String> etcds, Optional<ByHand> byHand) {
         return new TagFixes(judgement, etcds, byHand);
-    }
-
-    /** {@code fix-tags}, with repairs that are already computed. */
-    public static Proposal ofTags(TagFixes fixes) {
-        return fixes.proposal();
     }
 
     private RestoreChoice choice(Set<String> etcds) {

@@ -2,7 +2,6 @@ package restore;
 
 import cluster.CommandWords;
 import cluster.EtcdTag;
-import cluster.Facts;
 import cluster.Ledger;
 import cluster.LiveTags;
 import cluster.Membership;
@@ -37,11 +36,7 @@ public final class Rollback {
     /**
      * @param etcds the selected etcd clusters; empty for all of the restore
      */
-    public Rollback(Facts facts, String cluster, String restore, Set<String> etcds) {
-        this(Ledger.of(facts, cluster), restore, etcds);
-    }
-
-    Rollback(Ledger ledger, String restore, Set<String> etcds) {
+    public Rollback(Ledger ledger, String restore, Set<String> etcds) {
         this.ledger = ledger;
         this.restore = restore;
         for (Trace trace : ledger.restores().createdBy(restore)) {

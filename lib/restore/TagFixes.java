@@ -153,7 +153,7 @@ public final class TagFixes {
                 new QuorumJudgement(new Clusters(facts), cluster, generation), selected, byHand);
     }
 
-    Proposal proposal() {
+    public Proposal proposal() {
         return new Proposal(Proposal.Kind.FIX_TAGS, facts, cluster, plan(), refusals(), words());
     }
 

@@ -177,7 +177,6 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
         if (discardingRestore(set, part).isPresent()) {
             return true;
         }
-        Instant time = part.snapshot().startAt();
         Set<String> idsInSet = new HashSet<>();
         set.parts().forEach(each -> idsInSet.add(each.snapshot().id()));
         for (Trace trace : ledger.restores().traces()) {
@@ -185,10 +184,9 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
             if (volume.id().equals(part.sourceVolume()) && trace.isRolledBack()) {
                 return true;
             }
-            boolean isRestored = isFromSnapshot(volume) && volume.createdAt().isAfter(time);
             boolean isFromOlder =
-                    !idsInSet.contains(volume.snapshot()) && originSince(time, volume).isEmpty();
-            if (isRestored && isFromOlder && trace.of().etcd().equals(set.etcd())) {
+                    !idsInSet.contains(volume.snapshot()) && isRestoredFromOlder(volume, part);
+            if (isFromOlder && trace.of().etcd().equals(set.etcd())) {
                 return true;
             }
         }

@@ -55,7 +55,7 @@ record DuplicateChoices(Context ops, Facts facts, String cluster, TagFixes fixes
         String toUse = "To use " + volume + ", losing any later writes on the other volume";
         String toRetire =
                 "To use the other volume, retire " + volume + " before you re-run fix-tags";
-        return choice(toUse, Proposals.ofTags(use)) + choice(toRetire, retire);
+        return choice(toUse, use.proposal()) + choice(toRetire, retire);
     }
 
     /** Empty if the command would be refused. */

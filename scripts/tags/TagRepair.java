@@ -14,7 +14,6 @@ import command.Context;
 import report.Report;
 
 import restore.Proposal;
-import restore.Proposals;
 import restore.TagFixes;
 
 import tools.jackson.databind.node.ArrayNode;
@@ -62,7 +61,7 @@ public final class TagRepair {
     }
 
     public Proposal proposeAgain(Facts now) {
-        return Proposals.ofTags(fixes.at(now));
+        return fixes.at(now).proposal();
     }
 
     public void reportEvidenceAndUndo(PlanResult result) {

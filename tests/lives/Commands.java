@@ -446,7 +446,7 @@ final class Commands {
         if (fixes.refusals().isEmpty()) {
             problems.addAll(fixes.revealedWarnings());
         }
-        return carryOut(Proposals.ofTags(fixes), now -> Proposals.ofTags(fixes.at(now)));
+        return carryOut(fixes.proposal(), now -> fixes.at(now).proposal());
     }
 
     private Answer restoreVolume() {

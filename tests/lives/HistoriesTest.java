@@ -510,7 +510,7 @@ class HistoriesTest {
         }
 
         private boolean rollBack(String restore) {
-            Rollback rollback = new Rollback(DecisionsTest.facts(world), C, restore, Set.of());
+            Rollback rollback = new Rollback(Ledger.of(DecisionsTest.facts(world), C), restore, Set.of());
             List<String> refusals = rollback.refusals().stream().map(Problem::code).distinct().toList();
             story.add("rollback " + restore + " " + refusals);
             if (refusals.isEmpty()) {

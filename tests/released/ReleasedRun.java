@@ -2,6 +2,7 @@ package released;
 
 import cluster.DecisionsTest;
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.Plan;
 import cluster.PlannedChange;
 import cluster.PlannedChange.Action;
@@ -116,7 +117,7 @@ final class ReleasedRun {
         }
         if (asked.words().contains("--rollback")) {
             String restore = asked.values().get("--rollback");
-            Rollback rollback = new Rollback(facts, C, restore, asked.etcds());
+            Rollback rollback = new Rollback(Ledger.of(facts, C), restore, asked.etcds());
             return new Proposal(rollback.plan(), rollback.refusals(), Map.of(), restore);
         }
         RestoreDecisionsTest.Decision decision =

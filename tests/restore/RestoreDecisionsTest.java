@@ -134,7 +134,7 @@ public class RestoreDecisionsTest {
         }
         for (String restore : Ledger.of(facts, C).restores().standing()) {
             for (Set<String> etcds : List.of(Set.<String>of(), Set.of("events"))) {
-                Rollback rollback = new Rollback(facts, C, restore, etcds);
+                Rollback rollback = new Rollback(Ledger.of(facts, C), restore, etcds);
                 lines.add("roll back " + restore + etcds + (rollback.isKnown() ? " " : " (unknown) ")
                         + inShort(rollback.plan().open(facts), rollback.refusals()));
             }
@@ -215,7 +215,7 @@ public class RestoreDecisionsTest {
     public static World rolledBackInPart(World lost) {
         World both = restored(lost, "--set", "s1", "--discard-survivors", "--stage", "all", "--accept-skew");
         Run run = new Run(both);
-        run.make(new Rollback(DecisionsTest.facts(both), C, "s1.1", Set.of("events")).plan().changes(), Map.of());
+        run.make(new Rollback(Ledger.of(DecisionsTest.facts(both), C), "s1.1", Set.of("events")).plan().changes(), Map.of());
         return run.now;
     }
 
@@ -261,7 +261,7 @@ public class RestoreDecisionsTest {
         assertEquals(restore.id(), again.id());
         assertEquals(List.of(), again.plan().open(now), "a rerun has nothing to do");
 
-        Rollback rollback = new Rollback(now, C, restore.id(), Set.of());
+        Rollback rollback = new Rollback(Ledger.of(now, C), restore.id(), Set.of());
         assertTrue(rollback.isKnown());
         assertEquals(words.contains("--etcd main --stage") ? List.of("DUPLICATE_MEMBER") : List.of(),
                 rollback.refusals().stream().map(Problem::code).distinct().toList());
@@ -273,7 +273,7 @@ public class RestoreDecisionsTest {
         tags.keySet().retainAll(RestoreChecks.tags(before.volumes()).keySet());
         assertEquals(RestoreChecks.tags(before.volumes()), tags);
         RestoreChecks.made(before, run.now.volumes()).forEach(v -> assertEquals("rolled-back", v.tags().get("etcd-ops/state")));
-        assertFalse(new Rollback(now, "other.tld", restore.id(), Set.of()).isKnown());
+        assertFalse(new Rollback(Ledger.of(now, "other.tld"), restore.id(), Set.of()).isKnown());
     }
 
     /** The account after a restore. */
@@ -288,7 +288,7 @@ public class RestoreDecisionsTest {
         Run run = new Run(before);
         String restore = run.restore(args);
         run.each.addAll(afterwards(run.now));
-        Rollback rollback = new Rollback(DecisionsTest.facts(run.now), C, restore, Set.of());
+        Rollback rollback = new Rollback(Ledger.of(DecisionsTest.facts(run.now), C), restore, Set.of());
         if (rollback.refusals().isEmpty()) {
             run.make(rollback.plan().changes(), Map.of());
             run.restore(args);

@@ -185,11 +185,7 @@ class MarkerFunctionsTest {
 
     @Test
     void no_connection_forwards_the_ssh_agent() throws Exception {
-        Effects effects =
-                run(
-                        "sh",
-                        Map.of(),
-                        "on_node i-1 true; pipe_to_inbox i-1 vol-1 true");
+        Effects effects = run("sh", Map.of(), "on_node i-1 true; pipe_to_inbox i-1 vol-1 true");
 
         List<String> connections =
                 effects.sshCalls().stream().filter(call -> call.contains("sudo sh")).toList();
