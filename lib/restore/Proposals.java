@@ -249,9 +249,9 @@ public final class Proposals {
                         () -> refused(Kind.CREATE_EMPTY, choice.whyNoEmptyVolume(member), words));
     }
 
-    /** What to do instead, if a restore from a set is refused because only a member is missing. */
-    public Optional<MissingMember> missingMember(Problem refusal, Set<String> etcds) {
-        return MissingMember.of(refusal, choice(etcds).statuses(), etcds, this);
+    /** Includes the etcd clusters that are known only from their snapshots. */
+    List<EtcdCluster> statuses(Set<String> etcds) {
+        return choice(etcds).statuses();
     }
 
     /** {@link #ofNothing(Set, String)} for one etcd cluster. */
@@ -312,17 +312,12 @@ public final class Proposals {
      * @param byHand the member that the operator named for one volume
      */
     public Proposal ofTags(Set<String> etcds, Optional<ByHand> byHand) {
-        return ofTags(fixes(etcds, byHand));
+        return fixes(etcds, byHand).proposal();
     }
 
     /** The repairs that {@code fix-tags} finds for each volume. */
     public TagFixes fixes(Set<String> etcds, Optional<ByHand> byHand) {
         return new TagFixes(judgement, etcds, byHand);
-    }
-
-    /** {@code fix-tags}, with repairs that are already computed. */
-    public static Proposal ofTags(TagFixes fixes) {
-        return fixes.proposal();
     }
 
     private RestoreChoice choice(Set<String> etcds) {

@@ -4,7 +4,6 @@ import account.Trace;
 import account.Volume;
 
 import cluster.CommandWords;
-import cluster.Facts;
 import cluster.Ledger;
 import cluster.Plan;
 import cluster.PlannedChange;
@@ -40,11 +39,7 @@ public final class Rollback {
     /**
      * @param etcds the selected etcd clusters; empty for all of the restore
      */
-    public Rollback(Facts facts, String cluster, String restore, Set<String> etcds) {
-        this(Ledger.of(facts, cluster), restore, etcds);
-    }
-
-    Rollback(Ledger ledger, String restore, Set<String> etcds) {
+    public Rollback(Ledger ledger, String restore, Set<String> etcds) {
         this.ledger = ledger;
         this.restore = restore;
         for (Trace trace : ledger.restores().createdBy(restore)) {

@@ -14,7 +14,6 @@ import report.Problem;
 import report.Report;
 
 import restore.Proposal;
-import restore.Proposals;
 import restore.TagFixes;
 
 import tags.ProblemCode;
@@ -49,7 +48,6 @@ public final class TagRepair {
     /** Reports the counts too. */
     public Proposal propose() {
         report.count("volumes_read", facts.volumes().size());
-        report.count("volumes_to_mend", fixes.fixes().size());
         report.count("volumes_to_fix", fixes.fixes().size());
         report.count("refusals", fixes.refusals().size());
         DuplicateChoices choices = new DuplicateChoices(ops, facts, cluster, fixes);
@@ -65,7 +63,7 @@ public final class TagRepair {
     }
 
     public Proposal proposeAgain(Facts now) {
-        return Proposals.ofTags(fixes.at(now));
+        return fixes.at(now).proposal();
     }
 
     public void reportEvidenceAndUndo(PlanResult result) {
