@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 import report.Console;
 import report.HelpLayout;
 import report.Report;
-import command.Typed;
+import command.Invocation;
 
 /**
  * Prints what a shell needs to complete our command lines. It reads the commands' own options. `./jbang` saves
@@ -79,7 +79,7 @@ public final class Completion implements Callable<Integer> {
 
     public static int run(String[] args, Console console) {
         CommandLine line = new CommandLine(new Completion(console));
-        return console.run(HelpLayout.installIn(line), Typed.Words.meant(line.getCommandSpec(), args));
+        return console.run(HelpLayout.installIn(line), Invocation.prepare(line, args));
     }
 
     public static void main(String[] args) {

@@ -12,9 +12,8 @@
 
 package scripts;
 
+import command.Invocation;
 import command.OutputFile;
-import command.Typed;
-import command.TypedVariables;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -211,12 +210,10 @@ public final class Scheduled implements Callable<Integer> {
         console.out().println(json);
     }
 
-    public static int run(String[] typed, Console around) {
-        Console console = around.with(TypedVariables.meant(around.env()));
+    public static int run(String[] typed, Console console) {
         CommandLine line = new CommandLine(new Scheduled(console));
         line.setExecutionExceptionHandler(new WriteErrors(console));
-        return console.run(
-                HelpLayout.installIn(line), Typed.Words.meant(line.getCommandSpec(), typed));
+        return console.run(HelpLayout.installIn(line), Invocation.prepare(line, typed));
     }
 
     public static void main(String[] args) {

@@ -9,11 +9,12 @@ import java.util.Set;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say which cluster and which of its etcd clusters are meant, and in which AWS account. */
 public abstract class ClusterOptions {
-    /** The variable that kops itself reads. */
-    private static final String KOPS_CLUSTER_NAME = "KOPS_CLUSTER_NAME";
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
 
     @Mixin
     private AwsOptions aws;
@@ -34,8 +35,7 @@ public abstract class ClusterOptions {
 
     /** The cluster that was named, by option or by environment. */
     public final Optional<String> cluster(Map<String, String> env) {
-        String name = option().orElse(env.getOrDefault(KOPS_CLUSTER_NAME, "")).strip();
-        return name.isEmpty() ? Optional.empty() : Optional.of(name);
+        return option().or(() -> TextForm.ClusterName.ofVariable(spec.commandLine(), env));
     }
 
     /** The cluster as words, when only the environment names it: the printed command line must work elsewhere too. */
@@ -49,7 +49,7 @@ public abstract class ClusterOptions {
                 description = "the kops cluster (default: KOPS_CLUSTER_NAME, otherwise every cluster in the region)")
         private String cluster;
 
-        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,
+        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class, split = TextForm.LIST, hideParamSyntax = true,
                 description = "only this etcd cluster: main, events, cilium, leases; repeatable (default: all)")
         private Set<String> etcds = new LinkedHashSet<>();
 
@@ -65,7 +65,7 @@ public abstract class ClusterOptions {
     }
 
     /** For a command that always works on all etcd clusters of one named cluster. */
-    public static final class WholeCluster extends ClusterOptions {
+    public static class WholeCluster extends ClusterOptions {
         @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
                 description = "the kops cluster (required unless KOPS_CLUSTER_NAME is set)")
         private String cluster;
@@ -82,19 +82,10 @@ public abstract class ClusterOptions {
     }
 
     /** For commands that change a cluster, which must therefore be named. */
-    public static final class NamedCluster extends ClusterOptions {
-        @Option(names = "--cluster", paramLabel = "NAME", converter = TextForm.ClusterName.class,
-                description = "the kops cluster (required unless KOPS_CLUSTER_NAME is set)")
-        private String cluster;
-
-        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class,
+    public static final class NamedCluster extends WholeCluster {
+        @Option(names = "--etcd", paramLabel = "NAME", converter = TextForm.EtcdName.class, split = TextForm.LIST, hideParamSyntax = true,
                 description = "only this etcd cluster: main, events, cilium, leases; repeatable (default: all that need it)")
         private Set<String> etcds = new LinkedHashSet<>();
-
-        @Override
-        Optional<String> option() {
-            return Optional.ofNullable(cluster);
-        }
 
         @Override
         Set<String> etcds() {

@@ -26,6 +26,8 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
                 names = FAILED,
                 paramLabel = "VOLUME",
                 converter = TextForm.VolumeId.class,
+                split = TextForm.LIST,
+                hideParamSyntax = true,
                 description =
                         "treat this volume as failed, and its data as lost (not verified); repeatable")
         private Set<String> ids = new LinkedHashSet<>();

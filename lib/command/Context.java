@@ -210,7 +210,7 @@ public final class Context {
         Map<String, String> env = console.env();
         Map<String, List<String>> given = invocation.given();
         Optional.ofNullable(env.get("KOPS_STATE_STORE"))
-                .ifPresent(url -> given.putIfAbsent("--state-store", List.of(url)));
+                .ifPresent(url -> given.putIfAbsent("--state-store", List.of(url.strip())));
         StoreAcl.of(env).name().ifPresent(acl -> given.put(Permissions.ACL, List.of(acl)));
         List<String> roles = aws().roles(env);
         if (!roles.isEmpty()) {

@@ -16,9 +16,7 @@ import java.util.regex.Pattern;
  * write them: {@code 1h30m}, {@code 26 hours}, {@code PT26H}. A capital M alone may mean months, so
  * it is rejected.
  */
-public final class DurationForm implements ITypeConverter<Duration>, Typed.Form {
-    private static final Pattern SHORT = Pattern.compile("\\d{1,9}(ms|s|m|h|d)");
-
+public final class DurationForm implements ITypeConverter<Duration> {
     /** ISO 8601 durations, without months and years. */
     private static final Pattern ISO =
             Pattern.compile(
@@ -93,23 +91,6 @@ public final class DurationForm implements ITypeConverter<Duration>, Typed.Form 
             }
         }
         return sum;
-    }
-
-    /** In the short form, which every version accepts. */
-    @Override
-    public List<String> meant(String typed) {
-        if (SHORT.matcher(typed).matches()) {
-            return List.of(typed);
-        }
-        String bare = Typed.bare(typed).replaceFirst("^\\+", "");
-        for (String text : List.of(bare, bare.replaceFirst("\\.$", ""))) {
-            try {
-                return List.of(shortest(convert(text)));
-            } catch (TypeConversionException other) {
-                continue;
-            }
-        }
-        return List.of(typed);
     }
 
     public static String shortest(Duration duration) {

@@ -4,6 +4,9 @@ import cluster.CommandWords;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 import report.Launcher;
 import report.TerminalText;
@@ -15,12 +18,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The command line as the user typed it, with corrections to mistyped names. */
 public final class Invocation {
     /** Each of them takes one value. */
     private static final String SAFETY_OPTION = "--(keep-[a-z]+|max-[a-z-]+|lock|kms-key)";
+
+    /** Our names for the options of kops. */
+    private static final Map<String, String> OF_KOPS =
+            Map.of("--state", "--state-store", "--name", "--cluster");
 
     private final CommandSpec spec;
     private final String[] arguments;
@@ -31,6 +40,49 @@ public final class Invocation {
         this.spec = spec;
         this.arguments = arguments.clone();
         this.env = env;
+    }
+
+    /** Sets up the parser for these words, and returns them without surrounding spaces. */
+    public static String[] prepare(CommandLine parser, String... typed) {
+        Map<String, OptionSpec> options = parser.getCommandSpec().optionsMap();
+        String[] words = typed.clone();
+        boolean isPath = false;
+        for (int n = 0; n < words.length; n++) {
+            OptionSpec option = options.get(nameOf(words[n]).strip());
+            isPath = option == null ? isPath : takesPath(option);
+            if (!isPath) {
+                words[n] = words[n].strip().replaceFirst("^(--[a-z-]+=)\\s+", "$1");
+            }
+        }
+        parser.setCaseInsensitiveEnumValuesAllowed(true);
+        parser.setAllowOptionsAsOptionParameters(areValuesUnambiguous(options, words));
+        return words;
+    }
+
+    /** Every other value has a form. The spaces of a path are part of its name. */
+    private static boolean takesPath(OptionSpec option) {
+        boolean hasForm = option.converters().length > 0 || option.typeInfo().isEnum();
+        return option.arity().max() > 0 && !hasForm;
+    }
+
+    /**
+     * picocli rejects a value that looks like an option, even in --member=-h. That check is needed
+     * only if a value may have been forgotten, or an option takes several words.
+     */
+    private static boolean areValuesUnambiguous(Map<String, OptionSpec> options, String[] words) {
+        for (int n = 0; n + 1 < words.length; n++) {
+            OptionSpec option = options.get(nameOf(words[n]));
+            int most = option == null ? 0 : option.arity().max();
+            boolean lacksValue = options.containsKey(words[n]) && words[n + 1].startsWith("-");
+            if (most > 1 || most == 1 && lacksValue) {
+                return false;
+            }
+        }
+        return Stream.of(words).anyMatch(word -> word.contains("=-"));
+    }
+
+    private static String nameOf(String word) {
+        return word.split("=", 2)[0];
     }
 
     public Map<String, String> env() {
@@ -90,12 +142,10 @@ public final class Invocation {
     /** Corrects a typed name, so that commands printed from now on use the right one. */
     public void replace(String typed, String name) {
         corrections.put(typed, name);
+        // The parser may have taken the name from a list, and changed its case.
+        Pattern value = Pattern.compile("(?i)(?<![^=,\\s])" + Pattern.quote(typed) + "(?![^,\\s])");
         for (int n = 0; n < arguments.length; n++) {
-            String option = arguments[n].replaceFirst("(?s)^(--[a-z-]+=).*", "$1");
-            arguments[n] =
-                    arguments[n].equals(typed)
-                            ? name
-                            : arguments[n].equals(option + typed) ? option + name : arguments[n];
+            arguments[n] = value.matcher(arguments[n]).replaceAll(Matcher.quoteReplacement(name));
         }
     }
 
@@ -103,7 +153,7 @@ public final class Invocation {
     List<String> without(List<String> options) {
         List<String> words = new ArrayList<>();
         for (int n = 0; n < arguments.length; n++) {
-            String name = arguments[n].replaceFirst("(?s)=.*", "");
+            String name = nameOf(arguments[n]);
             if (!options.contains(name)) {
                 words.add(arguments[n]);
             } else if (name.equals(arguments[n]) && takesValue(name)) {
@@ -132,6 +182,19 @@ public final class Invocation {
         boolean hasPassword =
                 words.stream().anyMatch(word -> !TerminalText.withoutPassword(word).equals(word));
         return Optional.of(again(hasPassword ? List.of("--help") : words));
+    }
+
+    /** The option that was probably meant, if the parser did not know one. */
+    Optional<String> insteadOfUnknownOption(ParameterException wrong) {
+        if (!(wrong instanceof UnmatchedArgumentException unmatched
+                && unmatched.isUnknownOption())) {
+            return Optional.empty();
+        }
+        String unknown = nameOf(unmatched.getUnmatched().getFirst());
+        return Optional.ofNullable(OF_KOPS.get(unknown))
+                .filter(spec.optionsMap()::containsKey)
+                .or(() -> new Names(spec.optionsMap().keySet()).nearly(unknown))
+                .filter(option -> option.startsWith("--"));
     }
 
     /** This command with other arguments. */

@@ -5,7 +5,6 @@ import cluster.Plural;
 import picocli.CommandLine.ITypeConverter;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,9 +14,8 @@ import java.util.regex.Pattern;
  * and in our other options seven minutes. Only the shorter reading can lose a backup, so {@code 1m}
  * to {@code 24m} are months here.
  */
-public final class KeepTime implements ITypeConverter<Duration>, Typed.Form {
-    private static final Pattern MONTHS =
-            Pattern.compile("\\+?0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m\\.?");
+public final class KeepTime implements ITypeConverter<Duration> {
+    private static final Pattern MONTHS = Pattern.compile("0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m");
     private static final Duration LONGEST_MONTH = Duration.ofDays(31);
 
     @Override
@@ -26,15 +24,6 @@ public final class KeepTime implements ITypeConverter<Duration>, Typed.Form {
         return months.matches()
                 ? LONGEST_MONTH.multipliedBy(Long.parseLong(months.group(1)))
                 : new DurationForm().convert(value);
-    }
-
-    /** A printed command must mean the same as the typed one. */
-    @Override
-    public List<String> meant(String typed) {
-        String text = new DurationForm().meant(typed).get(0);
-        boolean becameMonths =
-                MONTHS.matcher(text).matches() && !MONTHS.matcher(Typed.bare(typed)).matches();
-        return List.of(becameMonths ? text + "in" : text);
     }
 
     /** As the value of an option. */

@@ -170,7 +170,10 @@ public abstract class ReportingCommand {
         try {
             if (!ended.await(LAST_CALLS_S, TimeUnit.SECONDS) && report != null) {
                 console.endProgressBars();
-                print(Outcome.INTERRUPTED);
+                // A FIFO that nobody reads blocks the report, and must not keep the process alive.
+                Thread printing = Daemon.of("last-report", () -> print(Outcome.INTERRUPTED));
+                printing.start();
+                printing.join(TimeUnit.SECONDS.toMillis(LAST_CALLS_S));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -187,8 +190,8 @@ public abstract class ReportingCommand {
 
     public final int run(String[] typed, Console around) {
         CommandLine line = new CommandLine(this).setExpandAtFiles(false);
-        console = ClusterOptions.of(spec).isPresent() ? around.with(TypedVariables.meant(around.env())) : around;
-        String[] args = Typed.Words.meant(line.getCommandSpec(), typed);
+        console = around;
+        String[] args = Invocation.prepare(line, typed);
         stop.goBy(Clock.of(console.time()));
         invocation = new Invocation(spec, args, console.env());
         try {
@@ -212,9 +215,8 @@ public abstract class ReportingCommand {
                 String word = arg.replaceFirst("^--?[a-z-]+=", "");
                 message = message.replace(word, TerminalText.withoutPassword(word));
             }
-            Optional<List<String>> meant = Typed.Words.respelt(e, List.of(args));
-            console.error(message.lines().findFirst().orElse("usage error") + (meant.isPresent() ? ". Did you mean this?" : ""),
-                    invocation.again(meant.orElse(List.of("--help"))));
+            String guess = invocation.insteadOfUnknownOption(e).map(option -> ". Did you mean " + option + "?").orElse("");
+            console.error(message.lines().findFirst().orElse("usage error") + guess, invocation.again(List.of("--help")));
             return Outcome.USAGE;
         } finally {
             ended.countDown();
@@ -287,7 +289,7 @@ public abstract class ReportingCommand {
         fill(tree);
         Optional<OutputFile> file = reportFile();
         String json = forPeople && file.isEmpty() ? "" : json(tree);
-        boolean once = !forPeople && file.filter(OutputFile::isStdout).isPresent(); // stdout holds one document, and this is it
+        boolean once = !forPeople && file.filter(OutputFile.STDOUT::isSame).isPresent(); // stdout holds one document, and this is it
         boolean written = file.isEmpty() || once || write(file.get(), "the report", json);
         if (isQuiet && (isSilent || !showsTable())) {
             report.dangers().forEach(danger -> console.err().println("Warning: " + danger.code() + ": " + danger.summary()));
@@ -369,7 +371,7 @@ public abstract class ReportingCommand {
 
     private boolean write(OutputFile file, String what, String text) {
         try {
-            file.write(text, console::progress);
+            file.write(text);
             return true;
         } catch (IOException e) {
             console.error("cannot write " + what + " to " + file + ": " + e.getMessage()

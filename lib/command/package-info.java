@@ -15,8 +15,6 @@
 //SOURCES RecycleBinCheck.java
 //SOURCES ReportingCommand.java
 //SOURCES TextForm.java
-//SOURCES Typed.java
-//SOURCES TypedVariables.java
 //SOURCES UnusableKey.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS tools.jackson.core:jackson-databind:3.3.1

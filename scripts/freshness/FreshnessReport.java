@@ -123,7 +123,7 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
         String region = ops.session().connection().region();
         String text = SetMetrics.of(region, sets.results(), backups, run);
         try {
-            new OutputFile(file).write(text, ops::say);
+            new OutputFile(file).write(text);
         } catch (IOException e) {
             String what = "cannot write the metrics to " + file + ": " + e.getMessage();
             String folder = CommandWords.quoted(file.toAbsolutePath().getParent().toString());

@@ -64,6 +64,8 @@ public final class KeepOptions {
             names = "--keep-set",
             paramLabel = "ID",
             converter = TextForm.SetName.class,
+            split = TextForm.LIST,
+            hideParamSyntax = true,
             description = "keep this snapshot set; repeatable")
     private Set<String> named = Set.of();
 

@@ -196,10 +196,11 @@ public final class ScheduleOptions {
 
     /** Throws a usage error if there is no valid name. */
     public String cluster(Map<String, String> env) {
-        String named = cluster != null ? cluster : env.getOrDefault("KOPS_CLUSTER_NAME", "");
-        if (named.isEmpty()) {
-            throw wrongUsage("no cluster specified: use --cluster or set KOPS_CLUSTER_NAME");
-        }
+        String missing = "no cluster specified: use --cluster or set KOPS_CLUSTER_NAME";
+        String named =
+                Optional.ofNullable(cluster)
+                        .or(() -> TextForm.ClusterName.ofVariable(spec.commandLine(), env))
+                        .orElseThrow(() -> wrongUsage(missing));
         if (!TextForm.ClusterName.isPossible(named)) {
             throw wrongUsage("the cluster name is not valid for kops");
         }
@@ -223,7 +224,12 @@ public final class ScheduleOptions {
 
     /** Empty unless it is in S3. */
     private Optional<String> stateStore(Map<String, String> env) {
-        String url = stateStore != null ? stateStore : env.getOrDefault("KOPS_STATE_STORE", "");
+        String url =
+                stateStore != null ? stateStore : env.getOrDefault("KOPS_STATE_STORE", "").strip();
+        // Taken for another kind of store, it would yield a schedule that checks no backups.
+        if (url.matches("(?s).+s3://.*")) {
+            throw wrongUsage("KOPS_STATE_STORE is not a URL such as s3://my-kops-state");
+        }
         return url.matches(BackupStores.BUCKET) ? Optional.of(url) : Optional.empty();
     }
 

@@ -41,8 +41,7 @@ public record UnitFolder(Path path) {
     public void write(Map<String, String> units) throws IOException {
         Files.createDirectories(path);
         for (Map.Entry<String, String> unit : units.entrySet()) {
-            new OutputFile(path.resolve(unit.getKey()))
-                    .write(unit.getValue().stripTrailing(), line -> {});
+            new OutputFile(path.resolve(unit.getKey())).write(unit.getValue().stripTrailing());
         }
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,19 +22,17 @@ import java.util.Map;
 
 /** A user of kops brings its options and its configuration file. */
 class KopsHabitsTest {
-    @Test
-    void the_options_of_kops_lead_to_ours() {
-        Harness.Ran ran =
-                new Harness(null).verify("--name", Worlds.CLUSTER, "--state=s3://my-kops-state");
+    @ParameterizedTest
+    @CsvSource({
+        "--name=k8s.mycompany.tld, --cluster",
+        "--state=s3://my-kops-state, --state-store",
+        "--Clustr=k8s.mycompany.tld, --cluster"
+    })
+    void the_options_of_kops_and_misspelt_ones_lead_to_ours(String typed, String ours) {
+        Harness.Ran ran = new Harness(null).verify(typed);
 
         assertEquals(2, ran.code());
-        assertTrue(
-                ran.err()
-                        .contains(
-                                "--cluster "
-                                        + Worlds.CLUSTER
-                                        + " --state-store=s3://my-kops-state"),
-                ran.err());
+        assertTrue(ran.err().contains("Did you mean " + ours + "?"), ran.err());
     }
 
     @ParameterizedTest

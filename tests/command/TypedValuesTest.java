@@ -1,15 +1,17 @@
 package command;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 import report.Console;
 
@@ -18,318 +20,195 @@ import scripts.FixTags;
 import scripts.InspectSnapshot;
 import scripts.ListSnapshots;
 import scripts.PruneSnapshots;
+import scripts.Recover;
 import scripts.RestoreVolume;
 import scripts.Scheduled;
 import scripts.SnapshotAll;
 import scripts.VerifyQuorumVolumes;
 import scripts.VerifySnapshots;
 
-import tools.jackson.databind.JsonNode;
+import support.Harness;
+
 import tools.jackson.databind.ObjectMapper;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What people type and paste, for every option that takes the kind of value. A row is one form. */
+/** Which spellings of a value every option of its kind accepts, and which are usage errors. */
 class TypedValuesTest {
-    private static final List<Object> COMMANDS =
-            List.of(
-                    new VerifyQuorumVolumes(),
-                    new VerifySnapshots(),
-                    new SnapshotAll(),
-                    new ListSnapshots(),
-                    new FixTags(),
-                    new RestoreVolume(),
-                    new PruneSnapshots(),
-                    new CopySnapshots(),
-                    new InspectSnapshot(),
-                    new Scheduled());
-
-    /**
-     * A kind of value with the options that take it.
-     *
-     * @param typed the value as it was typed
-     * @param meant the values that the commands get
-     */
-    private record Row(List<String> options, String typed, List<String> meant) {
-        @Override
-        public String toString() {
-            return options + " " + typed;
-        }
-    }
-
-    private static Stream<Row> rows(String options, String meant, String... typed) {
-        return Stream.of(typed)
-                .map(t -> new Row(List.of(options.split(" ")), t, List.of(meant.split(" "))));
-    }
-
-    private static final String DURATIONS =
-            "--max-age --max-skew --timeout --keep-within --within --keep-for --interval";
-
-    static final List<Row> ROWS =
+    /** Each parse resets the options, so the parsers are shared. */
+    private static final List<CommandLine> COMMANDS =
             Stream.of(
-                            rows(
-                                    "--cluster",
-                                    "k8s.mycompany.tld",
-                                    "k8s.mycompany.tld",
-                                    " k8s.mycompany.tld\t",
-                                    "k8s.mycompany.tld\r",
-                                    "k8s.mycompany.tld\n",
-                                    "k8s.mycompany.tld\u00a0",
-                                    "\ufeffk8s.mycompany.tld",
-                                    "k8s.my\u200bcompany.tld",
-                                    "k8s.mycompany.tld.",
-                                    "k8s.mycompany.tld,",
-                                    "K8S.MyCompany.TLD",
-                                    "\"k8s.mycompany.tld\"",
-                                    "'k8s.mycompany.tld'",
-                                    "\u201ck8s.mycompany.tld\u201d",
-                                    "\u201ek8s.mycompany.tld\u201c",
-                                    "\"k8s.mycompany.tld\",",
-                                    "<k8s.mycompany.tld>",
-                                    "https://api.k8s.mycompany.tld",
-                                    "https://api.k8s.mycompany.tld:443/",
-                                    "https://api.internal.k8s.mycompany.tld/healthz",
-                                    "s3://my-kops-state/k8s.mycompany.tld"),
-                            rows("--cluster", "rogue$(x)", "rogue$(x)"),
-                            rows(
-                                    "--etcd",
-                                    "main",
-                                    "main",
-                                    "Main",
-                                    "MAIN ",
-                                    "\"main\"",
-                                    "etcd-main",
-                                    "k8s.io/etcd/main",
-                                    "main."),
-                            rows(
-                                    "--etcd",
-                                    "main events",
-                                    "main,events",
-                                    "main, events",
-                                    "main events",
-                                    "Main;Events",
-                                    "\"main\",\"events\"",
-                                    "[\"main\", \"events\"]",
-                                    "etcd-main,etcd-events"),
-                            rows("--etcd", "mian", "mian", " Mian"),
-                            rows(
-                                    "--region --to-region",
-                                    "eu-central-1",
-                                    "eu-central-1",
-                                    "EU-CENTRAL-1",
-                                    "eu-central-1a",
-                                    "\"eu-central-1\"",
-                                    "eu-central-1\n",
-                                    "eu\u2011central\u20111",
-                                    "eu-central-1."),
-                            rows("--region", "us-west-2", "us-west-2-lax-1a"),
-                            rows("--region", "eu_central_1", "eu_central_1"),
-                            rows("--region", "EU", "EU"),
-                            rows("--profile --to-profile", "prod", "prod", " prod", "\"prod\""),
-                            rows(
-                                    "--set --keep-set",
-                                    "tuesday-1",
-                                    "tuesday-1",
-                                    "\"tuesday-1\"",
-                                    "\"tuesday-1\",",
-                                    "tuesday\u20131",
-                                    " tuesday-1"),
-                            rows("--set --keep-set", "Tuesday-1", "Tuesday-1"),
-                            rows(
-                                    "--set --keep-set",
-                                    "20261121T020000Z",
-                                    "20261121T020000Z",
-                                    "2026-11-21T02:00:00Z",
-                                    "2026-11-21T03:00:00+01:00",
-                                    "\"2026-11-21T02:00:00Z\""),
-                            rows("--keep-set", "a b", "a,b", "a b"),
-                            rows(
-                                    "--volume",
-                                    "vol-0123456789abcdef0",
-                                    "vol-0123456789abcdef0,",
-                                    " vol-0123456789ABCDEF0",
-                                    "arn:aws:ec2:eu-central-1:123456789012:volume/vol-0123456789abcdef0"),
-                            rows(
-                                    "--snapshot",
-                                    "snap-01234567",
-                                    "\"snap-01234567\"",
-                                    "snap-01234567."),
-                            rows(
-                                    "--snapshot",
-                                    "snap-01234567,snap-01234568",
-                                    "snap-01234567,snap-01234568"),
-                            rows("--member", "b", "b", "\"b\"", " b,"),
-                            rows(
-                                    DURATIONS,
-                                    "26h",
-                                    "26h",
-                                    "26 h",
-                                    "26H",
-                                    "26 hours",
-                                    "PT26H",
-                                    "1d2h",
-                                    "\"26h\""),
-                            rows(DURATIONS, "1d", "1day", "1 Day", "P1D", "24h0m", "+1d"),
-                            rows(
-                                    DURATIONS,
-                                    "90m",
-                                    "90min",
-                                    "1h30m",
-                                    "1 h 30 min",
-                                    "1 hour and 30 minutes",
-                                    "PT1H30M",
-                                    "1.5h",
-                                    "1.5 hours"),
-                            rows(DURATIONS, "14d", "2w", "2 weeks", "14d"),
-                            rows(DURATIONS, "6M", "6M"),
-                            rows(DURATIONS, "5", "5"),
-                            rows(DURATIONS, "30m1h", "30m1h"),
-                            rows(
-                                    "--keep-last --keep-daily --max-delete --iops --throughput"
-                                            + " --lock",
-                                    "7",
-                                    "7",
-                                    "+7",
-                                    "7 ",
-                                    "07",
-                                    "\"7\""),
-                            rows("--volume-type", "gp3", "gp3", "GP3", " gp3,"),
-                            rows("--lock", "30", "30d", "30 days"),
-                            rows("--stage", "rest", "REST", "rest "),
-                            rows("--plan", "3f9a1c2b77aa", "3F9A1C2B77AA", "\"3f9a1c2b77aa\","),
-                            rows("--kops-version", "1.34", "\"1.34\"", "1.34 "),
-                            rows(
-                                    "--kops-version",
-                                    "1.32.0",
-                                    "Version 1.32.0 (git-v1.32.0)",
-                                    "Client version: 1.32.0"),
-                            rows("--output", "json", "JSON", " json", "\"Json\""))
-                    .flatMap(s -> s)
+                            new VerifyQuorumVolumes(),
+                            new VerifySnapshots(),
+                            new SnapshotAll(),
+                            new ListSnapshots(),
+                            new FixTags(),
+                            new RestoreVolume(),
+                            new PruneSnapshots(),
+                            new CopySnapshots(),
+                            new InspectSnapshot(),
+                            new Recover(),
+                            new Scheduled())
+                    .map(CommandLine::new)
                     .toList();
 
-    private static List<String> meant(Object command, String... typed) {
-        return List.of(Typed.Words.meant(new CommandLine(command).getCommandSpec(), typed));
+    /** The options, the value that they get, and its spellings. */
+    private static final String ACCEPTED =
+            """
+            --cluster            | k8s.mycompany.tld | K8S.MyCompany.TLD| k8s.mycompany.tld\t|k8s.mycompany.tld\r
+            --cluster            | rogue$(X)         | rogue$(X)
+            --cluster            | a'b; rm -r /      | a'b; rm -r /
+            --etcd               | [main]            | main|Main|MAIN\s
+            --etcd               | [main, events]    | main,events|main, events| Main Events\s
+            --region --to-region | eu-central-1      | EU-CENTRAL-1|eu-central-1\r
+            --region             | local             | local
+            --profile            | My Prod.          |  My Prod.\s
+            --set                | Tuesday-1         | Tuesday-1|  Tuesday-1
+            --set                | 20261121T020000Z  | 2026-11-21T02:00:00Z|2026-11-21T03:00:00+01:00
+            --keep-set           | [a, b]            | a,b|a b
+            --failed             | [vol-0123456a, vol-0123456b] | VOL-0123456A,vol-0123456b
+            --stop-node          | [i-0123456a, i-0123456b]     | i-0123456a i-0123456b
+            --max-age --timeout --keep-within --keep-for | PT26H   | 26h|26 h|26H|26 hours|PT26H|1d2h
+            --max-age --timeout --keep-within --keep-for | PT1H30M | 90m|90min|1 hour and 30 minutes|1.5h
+            --max-skew --within --interval               | PT336H  | 2w|2 weeks|14d|P14D
+            --max-age                | PT6M    | 6m
+            --keep-within --keep-for | PT4464H | 6m|6 m|06m|6m\s
+            --keep-within --keep-for | PT6M    | 6min|0h6m|360s
+            --keep-last --max-delete | 7             | 7|7\s
+            --lock                   | 30            | 30|30d|30 Days
+            --volume-type            | Optional[gp3] | GP3
+            --stage                  | REST          | rest|REST|rest\s
+            --plan                   | 3f9a1c2b77aa  | 3F9A1C2B77AA
+            --output                 | json          | JSON|  json
+            """;
+
+    /** The options, the form that the error shows, and the mistakes. */
+    private static final String REJECTED =
+            """
+            --cluster | such as k8s.mycompany.tld | "k8s.a.tld"|'k8s.a.tld'|\u201ck8s.a.tld\u201d|<k8s.a.tld>|k8s.a.tld,|k8s.a.tld.
+            --cluster | such as k8s.mycompany.tld | https://api.k8s.a.tld|s3://state/k8s.a.tld|k8s.a.tld/|""
+            --cluster | such as k8s.mycompany.tld | k8s.a.tld\u00a0|\ufeffk8s.a.tld|k8s\u2011a.tld
+            --etcd    | such as main              | "main"|,|main,|,main|[main]
+            --region --to-region | such as eu-    | eu-central-1a|us-west-2-lax-1a|"eu-central-1"|eu\u2011central\u20111|EU
+            --profile --to-profile | without quotes | "prod"|\u2018prod\u2019|[prod]
+            --set --keep-set | use up to 64       | "s1"|s1,|,|s\u20131|PRE s1/
+            --volume --failed | such as vol-      | arn:aws:ec2:eu-central-1:123456789012:volume/vol-01234567|vol-01234567,
+            --snapshot | such as snap-            | "snap-01234567"|snap-01234567,snap-01234568
+            --member   | use up to 63             | "b"|b,|a,b
+            --max-age --keep-within --keep-for | such as 90s | 6M|5|30m1h|"26h"|+6m|6m.
+            --keep-last --max-delete --iops | positive integer | +7|07|"7"
+            --lock         | number of days       | 30m|4w|d
+            --volume-type  | such as gp3          | gp3,
+            --state-store  | s3://my-kops-state   | "s3://state"|S3://State/Prod
+            --kops-version | example: 1.26        | "1.34"|Client version: 1.32.0
+            """;
+
+    private record Case(CommandLine command, String option, String typed, String expected) {
+        Object parse(String... words) {
+            List<String> line = new ArrayList<>(List.of(words));
+            if (command.getCommand() instanceof CopySnapshots && !option.equals("--to-region")) {
+                line.add("--to-region=eu-west-1");
+            }
+            command.parseArgs(Invocation.prepare(command, line.toArray(String[]::new)));
+            return command.getCommandSpec().findOption(option).getValue();
+        }
+
+        @Override
+        public String toString() {
+            return command.getCommandName() + " " + option + " '" + typed + "'";
+        }
     }
 
-    private static List<Object> taking(String option) {
-        return COMMANDS.stream()
-                .filter(c -> new CommandLine(c).getCommandSpec().findOption(option) != null)
-                .toList();
-    }
-
-    @ParameterizedTest
-    @FieldSource("ROWS")
-    @Tag("slow")
-    void a_value_is_what_it_means(Row row) {
-        for (String option : row.options) {
-            List<Object> commands = taking(option);
-            assertEquals(false, commands.isEmpty(), option);
-            for (Object command : commands) {
-                boolean isList =
-                        new CommandLine(command).getCommandSpec().findOption(option).isMultiValue();
-                List<String> meant =
-                        row.meant.size() > 1 && !isList ? List.of(row.typed) : row.meant;
-                List<String> words = meant.stream().flatMap(m -> Stream.of(option, m)).toList();
-                assertEquals(
-                        words, meant(command, option, row.typed), command.getClass().getName());
-                List<String> joined = meant.stream().map(m -> option + "=" + m).toList();
-                assertEquals(joined, meant(command, option + "=" + row.typed));
+    private static List<Case> cases(String table) {
+        List<Case> cases = new ArrayList<>();
+        for (String row : table.split("\n")) {
+            String[] cells = row.split(" *\\| ", 3);
+            for (String option : cells[0].split(" ")) {
+                List<CommandLine> taking =
+                        COMMANDS.stream()
+                                .filter(c -> c.getCommandSpec().findOption(option) != null)
+                                .toList();
+                assertFalse(taking.isEmpty(), option);
+                for (String typed : cells[2].split("\\|")) {
+                    taking.forEach(c -> cases.add(new Case(c, option, typed, cells[1])));
+                }
             }
         }
+        return cases;
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"us-west-2a", "us-west-2-lax-1a"})
-    void a_copy_to_a_zone_goes_to_its_region(String zone) {
-        assertEquals(
-                List.of("--to-region", "us-west-2"),
-                meant(new CopySnapshots(), "--to-region", zone));
-        assertEquals(
-                List.of("--to-region", "us-west-2"), meant(new Scheduled(), "--to-region", zone));
+    @Test
+    void letter_case_spaces_lists_and_durations_are_accepted() {
+        for (Case c : cases(ACCEPTED)) {
+            assertEquals(c.expected, c.parse(c.option, c.typed).toString(), c.toString());
+            assertEquals(c.expected, c.parse(c.option + "=" + c.typed).toString(), c.toString());
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--cluster\u00a0k8s.mycompany.tld",
-                "--cluster k8s.mycompany.tld",
-                "\u2014cluster k8s.mycompany.tld",
-                "--Cluster K8s.mycompany.tld"
-            })
-    void one_pasted_word_may_hold_option_and_value(String word) {
-        assertEquals(List.of("--cluster", "k8s.mycompany.tld"), meant(new FixTags(), word));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "snap-01234567,snap-01234568",
-                "snap-01234567 snap-01234568",
-                "\"snap-01234567\", \"snap-01234568\"",
-                "SNAP-01234567\nsnap-01234568\n"
-            })
-    void one_word_may_hold_several_snapshots(String word) {
-        assertEquals(List.of("snap-01234567", "snap-01234568"), meant(new InspectSnapshot(), word));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--file a,b.img 'c'.img",
-                "--report x,y",
-                "--no-such-option A,B",
-                "-- --Cluster A"
-            })
-    void files_and_what_is_no_option_of_ours_stay_as_they_are(String line) {
-        assertArrayEquals(line.split(" "), meant(new InspectSnapshot(), line.split(" ")).toArray());
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            quoteCharacter = '^',
-            value = {
-                "K8s.mycompany.tld., 0",
-                "\"k8s.mycompany.tld\", 0",
-                "https://api.k8s.mycompany.tld, 0",
-                "k8s..mycompany.tld, 2",
-                "k8s.mycompany.tld another.tld, 2"
-            })
-    void a_template_names_the_cluster_that_is_meant(String typed, int code) throws IOException {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        Console console =
-                new Console(stream, stream, false, false, Map.of(), InstantSource.system());
-        String[] args = {"--template", "--cluster", typed, "--state-store", "s3://my-kops-state"};
-        assertEquals(code, Scheduled.run(args, console), out.toString(StandardCharsets.UTF_8));
-        if (code == 0) {
-            JsonNode template = new ObjectMapper().readTree(out.toByteArray());
-            assertEquals(
-                    "k8s.mycompany.tld", template.at("/Parameters/Cluster/Default").asString());
+    @Test
+    void anything_else_is_an_error_that_shows_the_form() {
+        for (Case c : cases(REJECTED)) {
+            ParameterException error =
+                    assertThrows(
+                            ParameterException.class,
+                            () -> c.parse(c.option, c.typed),
+                            c.toString());
+            assertTrue(error.getMessage().contains(c.expected), error.getMessage());
         }
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"snap-01234567,snap-01234568", "SNAP-01234567\nsnap-01234568\n"})
+    void one_word_may_hold_several_snapshots(String word) {
+        CommandLine line = new CommandLine(new InspectSnapshot());
+        assertEquals(
+                List.of("snap-01234567", "snap-01234568"),
+                line.parseArgs(Invocation.prepare(line, word)).matchedPositionalValue(0, null));
+    }
+
+    @Test
+    void paths_keep_their_spaces() {
+        String[] words = {"--file", " a", "b ", "--report= c", "--export", "d ", "--deep\r"};
+        assertEquals(
+                List.of("--file", " a", "b ", "--report= c", "--export", "d ", "--deep"),
+                List.of(Invocation.prepare(new CommandLine(new InspectSnapshot()), words)));
+    }
+
+    @Test
+    void a_quoted_cluster_in_the_environment_is_a_usage_error() {
+        Harness.Ran ran = new Harness(null).with(Map.of("KOPS_CLUSTER_NAME", "\"a.tld\"")).verify();
+        assertEquals(2, ran.code(), ran.err());
+        assertTrue(ran.err().contains("KOPS_CLUSTER_NAME: '\"a.tld\"' is not a"), ran.err());
+    }
+
+    @ParameterizedTest
     @CsvSource(
-            quoteCharacter = '^',
+            delimiter = '|',
             value = {
-                "KOPS_CLUSTER_NAME, \"k8s.mycompany.tld\", k8s.mycompany.tld",
-                "KOPS_CLUSTER_NAME, 'K8s.mycompany.tld.', k8s.mycompany.tld",
-                "KOPS_CLUSTER_NAME, \"\", ^^",
-                "AWS_REGION, EU-CENTRAL-1, eu-central-1",
-                "AWS_DEFAULT_REGION, 'eu-central-1a', eu-central-1",
-                "AWS_PROFILE, \"prod\", prod",
-                "KOPS_STATE_STORE, \"s3://my-kops-state\", s3://my-kops-state",
-                "AWS_ENDPOINT_URL, 'http://127.0.0.1:4566', http://127.0.0.1:4566",
-                "ETCD_OPS_LAUNCHER, './jbang', './jbang'"
+                "' K8s.mycompany.tld '         | 's3://my-kops-state '  | 0",
+                "k8s.mycompany.tld             | \"s3://my-kops-state\" | 2",
+                "\"k8s.mycompany.tld\"         | s3://my-kops-state     | 2",
+                "k8s..mycompany.tld            | s3://my-kops-state     | 2",
+                "k8s.mycompany.tld another.tld | s3://my-kops-state     | 2"
             })
-    void a_variable_is_what_it_means(String name, String set, String meant) {
-        assertEquals(meant, TypedVariables.meant(Map.of(name, set)).get(name));
+    void a_template_takes_its_defaults_from_the_environment(String name, String store, int code) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
+        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", name, "KOPS_STATE_STORE", store);
+        Console console = new Console(stream, stream, false, false, env, InstantSource.system());
+        assertEquals(code, Scheduled.run(new String[] {"--template"}, console), out::toString);
+        if (code == 0) {
+            String cluster = "/Parameters/Cluster/Default";
+            assertEquals(
+                    "k8s.mycompany.tld",
+                    new ObjectMapper().readTree(out.toByteArray()).at(cluster).asString());
+        }
     }
 }

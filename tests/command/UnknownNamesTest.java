@@ -65,6 +65,7 @@ class UnknownNamesTest {
             value = {
                 "verify-quorum-volumes --etcd mian | main",
                 "verify-quorum-volumes --etcd prod | main, events",
+                "verify-quorum-volumes --etcd etcd-main | main",
                 "verify-quorum-volumes --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
                 "verify-snapshots --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
                 "list-snapshots --cluster k8s.mycompany.tdl | k8s.mycompany.tld",
@@ -109,6 +110,7 @@ class UnknownNamesTest {
                 "inspect-snapshot --cluster k8s.mycompany.tld --set=ss1"
                         + " | inspect-snapshot --cluster k8s.mycompany.tld --set=s1",
                 "verify-quorum-volumes --etcd mian | verify-quorum-volumes --etcd main",
+                "verify-quorum-volumes --etcd=events,Mian | verify-quorum-volumes --etcd=events,main",
                 "inspect-snapshot --cluster k8s.mycompany.tld --set s2"
                         + " | list-snapshots --cluster k8s.mycompany.tld"
             })
@@ -137,10 +139,8 @@ class UnknownNamesTest {
     @ValueSource(
             strings = {
                 "verify-quorum-volumes --etcd Main",
-                "verify-quorum-volumes --etcd etcd-main",
                 "verify-quorum-volumes --etcd main,events",
-                "verify-quorum-volumes --cluster K8S.mycompany.tld.",
-                "verify-quorum-volumes --cluster https://api.k8s.mycompany.tld"
+                "verify-quorum-volumes --cluster K8S.mycompany.tld"
             })
     void a_healthy_cluster_is_healthy_however_it_is_typed(String line) {
         run(line).mustEnd("healthy", 0);
@@ -154,7 +154,7 @@ class UnknownNamesTest {
                 Cloud.start(world.withVolume(volume, v -> v.untag("k8s.io/role/control-plane")))) {
             Harness user = Harness.in(wrong);
             user.fixTags("--cluster", C, "--etcd", "Main").mustEnd("planned", 0);
-            Harness.Ran ran = user.fixTags("--cluster", " " + C + "\u00a0", "--etcd", "\"main\"");
+            Harness.Ran ran = user.fixTags("--cluster", " " + C + "\r", "--etcd", " main");
             assertTrue(
                     ran.mustEnd("planned", 0)
                             .next()
@@ -194,10 +194,10 @@ class UnknownNamesTest {
     }
 
     @Test
-    void a_variable_with_its_quotes_names_the_cluster() {
+    void a_variable_with_spaces_names_the_cluster() {
         Harness.Ran ran =
                 Harness.in(cloud)
-                        .with(Map.of("KOPS_CLUSTER_NAME", "\"" + C + "\""))
+                        .with(Map.of("KOPS_CLUSTER_NAME", " " + C + "\r"))
                         .verify("--etcd", "main");
         assertEquals(C, ran.mustEnd("healthy", 0).json().get("cluster").asString());
     }

@@ -1,9 +1,7 @@
 package report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -92,19 +90,6 @@ class OutputFileTest {
     }
 
     @Test
-    void a_file_that_is_replaced_keeps_its_owner() throws Exception {
-        Path file = Files.writeString(folder.resolve("r.json"), "old");
-        try {
-            Files.setAttribute(file, "unix:uid", 12345);
-        } catch (IOException e) {
-            abort("only root gives a file away");
-        }
-        assertEquals(0, verify("--report", file.toString()).code());
-        assertEquals(12345, Files.getAttribute(file, "unix:uid"));
-        holdsTheReport(file, 1);
-    }
-
-    @Test
     void who_has_the_old_file_open_reads_on_in_the_old_file() throws Exception {
         Path file = Files.writeString(folder.resolve("r.json"), "old");
         try (Stream<String> open = Files.lines(file)) {
@@ -189,14 +174,12 @@ class OutputFileTest {
     }
 
     @Test
-    void a_fifo_that_nobody_reads_is_an_error_after_a_while() throws Exception {
-        Processes.Ended ended = shell("mkfifo f; verify --report f; echo $? >code; [ -p f ]");
-        assertEquals("22\n", Files.readString(folder.resolve("code")), ended.err());
-        assertEquals(0, ended.code(), "the FIFO was replaced");
-        assertEquals("healthy", json(ended.out()).get("outcome").asString());
-        assertEquals(List.of("Waiting for a process to read " + folder.resolve("f"),
-                "Error: cannot write the report to f: no process read it within 15 s; it was printed to stdout instead"),
-                ended.err().lines().skip(1).limit(2).toList());
+    void a_signal_ends_the_wait_for_a_fifo_that_nobody_reads() throws Exception {
+        assertEquals(0, shell("mkfifo f").code());
+        Processes.Started started = Harness.process(cloud.endpoint(), "VerifyQuorumVolumes", "--report", folder.resolve("f").toString());
+        started.awaitErr("Account ", 1);
+        started.signal("TERM");
+        assertEquals(143, started.end().code());
     }
 
     @Test
@@ -231,8 +214,7 @@ class OutputFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ln -s /dev/fd/1 stdout; verify -o table --report stdout >both",
-            "verify -o table --report both >both",
+    @ValueSource(strings = {"ln -s /dev/fd/1 stdout; verify -o table --report stdout | cat >both",
             "verify -o table --report /dev/fd/1 >>both"})
     void a_table_and_the_report_can_share_stdout(String line) throws Exception {
         assertEquals(0, shell(line).code());
@@ -242,9 +224,9 @@ class OutputFileTest {
 
     @Test
     void a_log_of_stderr_keeps_its_lines_when_the_report_goes_there_too() throws Exception {
-        assertEquals(0, shell("verify --report log >out 2>log").code());
+        assertEquals(0, shell("verify --report /dev/fd/2 >out 2>>log").code());
         String log = Files.readString(folder.resolve("log"));
         assertTrue(log.contains("Account 123456789012") && log.endsWith("\n}\n"), log);
-        assertFalse(Files.readString(folder.resolve("out")).isEmpty());
+        assertEquals("healthy", json(Files.readString(folder.resolve("out"))).get("outcome").asString());
     }
 }

@@ -98,7 +98,6 @@ class PrintedSafetyOptionsTest {
                 new Run(PRUNE, "--keep-set hh2 --yes", live, 20),
                 new Run(PRUNE, "--yes", live, 21, denying("DeleteSnapshot")),
                 new Run(PRUNE, "--yes", live, 22, denying("DescribeVolumes")),
-                new Run(PRUNE, "--yess", live, 2),
                 new Run(COPY, "--to-region eu-west-1", live, 0),
                 new Run(COPY, "--to-region eu-west-1 --set hh2", live, 20),
                 new Run(COPY, "--to-region eu-west-1 --yes --plan 000000000000", live, 20),
@@ -154,7 +153,7 @@ class PrintedSafetyOptionsTest {
             Harness.Ran ran =
                     run(cloud, PRUNE, "--cluster " + C + " --keep-last 2 --min-age 7d --yes");
             String guess = printed(ran, PRUNE).get(0);
-            assertTrue(guess.contains("--max-age 7d"), guess);
+            assertTrue(ran.err().contains("Did you mean --max-age?"), ran.err());
             assertFalse(guess.contains("--yes"), guess);
         }
     }
