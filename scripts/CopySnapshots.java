@@ -17,7 +17,6 @@ package scripts;
 
 import aws.Connection;
 
-import change.HiddenEtcdOption;
 import change.PlanOptions;
 import change.PlanResult;
 
@@ -49,7 +48,6 @@ import java.util.Optional;
 /** Has EC2 copy the snapshots of one snapshot set that the destination does not have yet. */
 @Command(
         name = "copy-snapshots",
-        modelTransformer = HiddenEtcdOption.class,
         description = {
             "Copy a snapshot set to another region or account. Shows a plan first.",
             "The copies can be restored there. Nothing is changed without --yes."
@@ -68,7 +66,7 @@ import java.util.Optional;
             "  ./jbang copy-snapshots --cluster k8s.mycompany.tld --to-region eu-west-1 --to-profile backups --set nightly --yes"
         })
 public final class CopySnapshots extends ReportingCommand {
-    @Mixin private ClusterOptions.NamedCluster cluster;
+    @Mixin private ClusterOptions.WholeCluster cluster;
 
     @Mixin private PlanOptions planOptions;
 
@@ -160,10 +158,6 @@ public final class CopySnapshots extends ReportingCommand {
                 Optional.ofNullable(key).flatMap(arn -> Destination.wrongKey(arn, to));
         if (wrongKey.isPresent()) {
             throw ops.wrongUsage(wrongKey.get());
-        }
-        if (!ops.scope().etcds().isEmpty()) {
-            throw ops.wrongUsage(
-                    "--etcd is not supported: a snapshot set is always copied with all of its etcd clusters");
         }
         if (noWait && lockDays != null) {
             throw ops.wrongUsage(

@@ -16,7 +16,6 @@
 
 package scripts;
 
-import change.HiddenEtcdOption;
 import change.Lookout;
 import change.PlanOptions;
 import change.PlanResult;
@@ -25,9 +24,15 @@ import change.ProposedPlan;
 
 import cluster.Facts;
 import cluster.Plan;
+import cluster.Problem;
+import cluster.ProblemCode;
+import cluster.QuorumJudgement;
 import cluster.Snapshot;
+import cluster.Volume;
 
 import command.ClusterOptions;
+import command.ClusterState;
+import command.ClusterStateLoader.ContentReader;
 import command.Context;
 import command.DurationForm;
 import command.ReportingCommand;
@@ -35,23 +40,23 @@ import command.TextForm;
 
 import ec2.Ec2Writer;
 
+import inventory.Copies;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import report.Foreseen;
 import report.Outcome;
 
-import scripts.retention.BackupRegion;
-import scripts.retention.DeletedCluster;
 import scripts.retention.KeepOptions;
-import scripts.retention.LiveCluster;
-import scripts.retention.PruningCase;
 import scripts.retention.Recheck;
 import scripts.retention.Retention;
 import scripts.retention.RetentionReport;
+import scripts.retention.RetentionRules;
+import scripts.retention.RetentionRules.Situation;
 import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
-import scripts.retention.TimeLimit;
 
 import store.BackupStores;
 
@@ -60,10 +65,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The only command that deletes backups. It decides which snapshot sets stay, and checks that again
@@ -71,7 +77,6 @@ import java.util.function.Function;
  */
 @Command(
         name = "prune-snapshots",
-        modelTransformer = HiddenEtcdOption.class,
         description = {
             "Delete snapshot sets according to a retention policy. Shows a plan first.",
             "Each snapshot set is deleted as a whole. Nothing is changed without --yes.",
@@ -94,7 +99,7 @@ import java.util.function.Function;
 public final class PruneSnapshots extends ReportingCommand {
     private static final Duration DEFAULT_RETRY = Duration.ofHours(1);
 
-    @Mixin private ClusterOptions.NamedCluster cluster;
+    @Mixin private ClusterOptions.WholeCluster cluster;
 
     @Mixin private PlanOptions planOptions;
 
@@ -146,10 +151,6 @@ public final class PruneSnapshots extends ReportingCommand {
     @Override
     protected void checkUsage(Context ops) {
         ops.namedCluster();
-        if (!ops.scope().etcds().isEmpty()) {
-            throw ops.wrongUsage(
-                    "--etcd is not supported: a snapshot set is always deleted with all of its etcd clusters");
-        }
         if (keep.policy().isEmpty() && !isDeletedCluster) {
             throw ops.wrongUsage("specify a retention policy, such as --keep-daily 7");
         }
@@ -160,40 +161,141 @@ public final class PruneSnapshots extends ReportingCommand {
         ops.session().connection().backoff().retryFor(timeout == null ? DEFAULT_RETRY : timeout);
         ops.report().allowClusterWithoutVolumes();
 
-        // The case says which snapshot sets stay, and when nothing may be deleted at all.
-        PruningCase chosen = chooseCase(ops);
-        Function<Facts, Retention> decide = current -> chosen.decide(current).atMost(maxDelete);
-        Facts facts = chosen.facts();
-        Retention retention = decide.apply(facts);
+        // Find out whether the cluster runs here, runs elsewhere, or was deleted.
+        Facts seen = ops.session().queries().facts();
+        List<Snapshot> snapshots = ops.session().queries().snapshotsOfCluster(ops.namedCluster());
+        Situation situation = situation(ops, seen, snapshots);
+        refuseIfMissing(ops, situation, seen, snapshots);
+
+        // Decide which snapshot sets stay, and whether anything forbids deleting the others.
+        Facts facts = isDeletedCluster ? withAttachedNodes(ops, seen) : withStateStore(ops, seen);
+        RetentionRules rules = rules(ops, situation, facts, snapshots);
+        Retention retention = rules.decide(ops, facts);
         view = Optional.of(new RetentionView(retention, ops.report(), isVerbose(), ops.console()));
         RetentionReport explanation = new RetentionReport(ops, retention);
         explanation.addCounts();
 
-        // With --yes, it takes one snapshot set at a time: rechecks it, marks it, and deletes it.
-        Plan plan = new Plan(retention.changes());
-        Lookout lookout = new Lookout(ops.session().queries(), facts, Set.of());
-        Ec2Writer writer = new Ec2Writer(ops.session().connection());
-        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, writer);
-        TimeLimit limit = new TimeLimit(ops, Optional.ofNullable(timeout));
-        Recheck recheck = new Recheck(ops, lookout, pruner, facts, retention, decide, limit);
-        ProposedPlan proposal =
-                new ProposedPlan(facts, ops.namedCluster(), plan, retention.refusals(), List.of());
-        PlanRunner runner = new PlanRunner(ops, planOptions, chosen::expectsVolumes);
-        PlanResult result = runner.showOrApply(proposal, lookout, recheck, pruner);
+        // Refuse, show the plan, or delete. Only this step changes anything, and only with --yes.
+        PlanResult result = showOrDelete(ops, facts, snapshots, rules, retention);
         explanation.addNotes();
         return result.outcomeOrThrow();
     }
 
-    private PruningCase chooseCase(Context ops) {
-        Facts seen = ops.session().queries().facts();
+    private Situation situation(Context ops, Facts seen, List<Snapshot> snapshots) {
         if (isDeletedCluster) {
-            return DeletedCluster.read(ops, seen, keep, planOptions, onlyCopies);
+            return Situation.DELETED_CLUSTER;
         }
-        List<Snapshot> snapshots = ops.session().queries().snapshotsOfCluster(ops.namedCluster());
-        if (onlyCopies || BackupRegion.isRecognised(seen, ops.namedCluster(), snapshots)) {
-            return BackupRegion.read(ops, seen, snapshots, keep, stores, maxAge);
+        // In a backup region the latest snapshot is a copy, and any volumes are those of a drill.
+        boolean receivesCopies =
+                hasVolumes(ops, seen)
+                        ? Copies.isAfterDrill(seen, ops.namedCluster(), snapshots)
+                        : Copies.newestIfCopy(snapshots).isPresent();
+        return onlyCopies || receivesCopies ? Situation.BACKUP_REGION : Situation.LIVE_CLUSTER;
+    }
+
+    private static boolean hasVolumes(Context ops, Facts facts) {
+        return QuorumJudgement.clusters(facts).contains(ops.namedCluster());
+    }
+
+    /** Names the account and cluster on stderr, and refuses if the region lacks what is needed. */
+    private void refuseIfMissing(
+            Context ops, Situation situation, Facts seen, List<Snapshot> snapshots) {
+        // Without a snapshot, only volumes can show that the name and the region are right.
+        ops.names().clusters(seen, situation != Situation.BACKUP_REGION || snapshots.isEmpty());
+        if (snapshots.isEmpty() && (isDeletedCluster || !hasVolumes(ops, seen))) {
+            throw ops.names().refuseForWantOfVolumes();
         }
-        return LiveCluster.read(ops, seen, snapshots, keep, stores, maxAge);
+        if (situation == Situation.LIVE_CLUSTER && !hasVolumes(ops, seen)) {
+            throw refuseLastCopy(ops, seen);
+        }
+    }
+
+    /** The cluster may have been deleted by mistake, so only --deleted-cluster deletes its sets. */
+    private static Foreseen refuseLastCopy(Context ops, Facts seen) {
+        String name = ops.namedCluster();
+        String why =
+                name + " has snapshot sets but no volumes. They may be the only copy of its data";
+        if (!ops.session().queries().withNodes(seen).nodes(name).isEmpty()) {
+            String hint = "it still has nodes. Run verify-quorum-volumes";
+            Problem lost = Problem.error(ProblemCode.CLUSTER_GONE, name, why, hint);
+            return ops.refuse(List.of(lost), ops.commands().verify(name));
+        }
+        List<String> words = List.of("prune-snapshots", "--cluster", name, "--deleted-cluster");
+        String deleteAll = ops.commands().of(words, ops.invocation().safetyOptions());
+        ops.report().next(deleteAll);
+        String hint = "if it was deleted intentionally: " + deleteAll;
+        Problem gone = Problem.error(ProblemCode.CLUSTER_GONE, name, why, hint);
+        return ops.refuse(List.of(gone), deleteAll);
+    }
+
+    /** A cluster exists while any of its nodes does, so every instance with a volume is read. */
+    private static Facts withAttachedNodes(Context ops, Facts seen) {
+        Set<String> attached =
+                seen.volumes().stream()
+                        .filter(volume -> volume.attachedTo().isPresent())
+                        .map(Volume::id)
+                        .collect(Collectors.toSet());
+        return ops.session().queries().facts(attached);
+    }
+
+    /** Adds what the state store says of the etcd clusters and their members. */
+    private Facts withStateStore(Context ops, Facts seen) {
+        String stateStore = stores.named(ops.console().env());
+        List<String> clusters = List.of(ops.namedCluster());
+        ClusterState state =
+                ops.loader().loadFleet(seen, clusters, stateStore, ContentReader.NONE).getFirst();
+        state.store().problems().forEach(ops.report()::add);
+        return state.facts();
+    }
+
+    /**
+     * Refuses an unknown --keep-set. Unless the cluster was deleted, checks the clock and KMS keys.
+     */
+    private RetentionRules rules(
+            Context ops, Situation situation, Facts facts, List<Snapshot> snapshots) {
+        keep.resolveNames(set -> ops.names().set(set, ops.namedCluster(), snapshots));
+        Instant now = isDeletedCluster ? ops.report().startedAt() : ops.now();
+        Set<String> unusableKeys = Set.of();
+        if (!isDeletedCluster) {
+            ops.loader().checkClock(snapshots, now);
+            List<String> keys = snapshots.stream().map(Snapshot::kmsKey).toList();
+            unusableKeys = ops.loader().unusableKeys(keys, facts, ops.namedCluster()).keySet();
+        }
+        boolean isUnreviewed = planOptions.isYes() && !planOptions.isNamed();
+        return new RetentionRules(
+                situation,
+                keep.policy(),
+                maxAge,
+                maxDelete,
+                onlyCopies,
+                isUnreviewed,
+                unusableKeys,
+                now);
+    }
+
+    /** With --yes, it takes one snapshot set at a time: rechecks it, marks it, and deletes it. */
+    private PlanResult showOrDelete(
+            Context ops,
+            Facts facts,
+            List<Snapshot> snapshots,
+            RetentionRules rules,
+            Retention retention) {
+        Plan plan = new Plan(retention.changes());
+        ProposedPlan proposal =
+                new ProposedPlan(facts, ops.namedCluster(), plan, retention.refusals(), List.of());
+        Lookout lookout = new Lookout(ops.session().queries(), facts, Set.of());
+        Ec2Writer writer = new Ec2Writer(ops.session().connection());
+        SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, writer);
+        Optional<Duration> limit = Optional.ofNullable(timeout);
+        Recheck recheck = new Recheck(ops, lookout, pruner, facts, retention, rules, limit);
+        boolean reportsVolumes =
+                switch (rules.situation()) {
+                    case LIVE_CLUSTER -> true;
+                    case BACKUP_REGION -> snapshots.isEmpty();
+                    case DELETED_CLUSTER -> hasVolumes(ops, facts);
+                };
+        return new PlanRunner(ops, planOptions, reportsVolumes)
+                .showOrApply(proposal, lookout, recheck, pruner);
     }
 
     @Override

@@ -22,22 +22,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** Shows a plan, and applies it only with --yes. Both take the same path. */
 public final class PlanRunner {
     private final Context ops;
     private final PlanOptions options;
-    private final Predicate<Facts> expectsVolumes;
+    private final boolean expectsVolumes;
 
     public PlanRunner(Context ops, PlanOptions options) {
-        this(ops, options, facts -> true);
+        this(ops, options, true);
     }
 
     /**
      * @param expectsVolumes false if the cluster's lack of volumes is no problem to report
      */
-    public PlanRunner(Context ops, PlanOptions options, Predicate<Facts> expectsVolumes) {
+    public PlanRunner(Context ops, PlanOptions options, boolean expectsVolumes) {
         this.ops = ops;
         this.options = options;
         this.expectsVolumes = expectsVolumes;
@@ -68,7 +67,7 @@ public final class PlanRunner {
     }
 
     private List<EtcdCluster> reportVolumes(Facts facts, String cluster) {
-        return expectsVolumes.test(facts) ? ops.loader().judge(facts, cluster) : List.of();
+        return expectsVolumes ? ops.loader().judge(facts, cluster) : List.of();
     }
 
     private PlanResult refused(ProposedPlan proposal) {

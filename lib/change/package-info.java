@@ -1,5 +1,4 @@
 //SOURCES ChangeMaker.java
-//SOURCES HiddenEtcdOption.java
 //SOURCES Lookout.java
 //SOURCES PlanExecution.java
 //SOURCES PlanOptions.java

@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -36,7 +36,7 @@ public final class Recheck implements PlanExecution.Guard {
     private final Context ops;
     private final Lookout lookout;
     private final SnapshotPruner pruner;
-    private final Function<Facts, Retention> decide;
+    private final RetentionRules rules;
     private final TimeLimit timeLimit;
     private final PruneWatch watch;
 
@@ -49,7 +49,6 @@ public final class Recheck implements PlanExecution.Guard {
 
     /**
      * @param planned the decision that the plan was made from
-     * @param decide makes the same decision for other facts
      */
     public Recheck(
             Context ops,
@@ -57,13 +56,13 @@ public final class Recheck implements PlanExecution.Guard {
             SnapshotPruner pruner,
             Facts facts,
             Retention planned,
-            Function<Facts, Retention> decide,
-            TimeLimit timeLimit) {
+            RetentionRules rules,
+            Optional<Duration> timeout) {
         this.ops = ops;
         this.lookout = lookout;
         this.pruner = pruner;
-        this.decide = decide;
-        this.timeLimit = timeLimit;
+        this.rules = rules;
+        timeLimit = new TimeLimit(ops, timeout);
         watch = new PruneWatch(ops.session().queries());
         planned.deleted()
                 .forEach((set, snapshots) -> snapshots.forEach(s -> plannedSets.put(s.id(), set)));
@@ -99,7 +98,7 @@ public final class Recheck implements PlanExecution.Guard {
         if (snapshots.isEmpty() || watch.change(snapshots, latest.needed()).isPresent()) {
             ops.session().queries().forgetSnapshots();
             Facts current = lookout.look();
-            relyOn(decide.apply(current), current);
+            relyOn(rules.decide(ops, current), current);
             mustStillBeDeleted();
         }
     }

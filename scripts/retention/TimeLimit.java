@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Keeps a run from starting to delete a snapshot set that it could not finish before --timeout. */
-public final class TimeLimit {
+final class TimeLimit {
     private final Context ops;
     private final Optional<Duration> timeout;
     private Optional<Instant> lastStart = Optional.empty();
     private int pausesAtLastStart;
     private Duration longestSet = Duration.ZERO;
 
-    public TimeLimit(Context ops, Optional<Duration> timeout) {
+    TimeLimit(Context ops, Optional<Duration> timeout) {
         this.ops = ops;
         this.timeout = timeout;
     }
