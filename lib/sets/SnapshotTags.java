@@ -57,10 +57,7 @@ public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {
     /** Our own tags, with which a snapshot can be restored by who knows nothing else. An unknown value is left out. */
     private static Map<String, String> record(String set, String cluster, SnapshotPlan.Source source) {
         Volume volume = source.volume();
-        Map<String, String> tags = new LinkedHashMap<>();
-        tags.put(OwnTags.SET, set);
-        tags.put(OwnTags.RUN, set);
-        tags.put(OwnTags.CLUSTER, cluster);
+        Map<String, String> tags = common(set, cluster);
         put(tags, OwnTags.ETCD, source.etcd());
         put(tags, OwnTags.MEMBER, source.member());
         put(tags, OwnTags.MEMBERS, String.join(",", source.members()));
