@@ -87,9 +87,11 @@ public final class InspectSnapshot extends ReportingCommand {
     @Mixin private ExportOptions exportOptions;
 
     @Parameters(
-            paramLabel = "SNAP",
+            paramLabel = "[SNAP...]",
             arity = "0..*",
             converter = TextForm.SnapshotId.class,
+            split = TextForm.LIST,
+            hideParamSyntax = true,
             description = "snapshot IDs of the members of an etcd cluster")
     private List<String> snapshots = new ArrayList<>();
 

@@ -117,6 +117,8 @@ public final class Recover extends ReportingCommand {
             names = "--stop-node",
             paramLabel = "INSTANCE",
             converter = InstanceId.class,
+            split = TextForm.LIST,
+            hideParamSyntax = true,
             description =
                     "have EC2 force-stop this control-plane node first, because it or its etcd volume hangs; repeatable; needs a terminal or --plan")
     private List<String> stopNodes = new ArrayList<>();

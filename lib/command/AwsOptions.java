@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.TreeMap;
 
 import aws.AwsSettings;
@@ -155,16 +154,7 @@ public final class AwsOptions {
         }
     }
 
-    static final class KopsVersion implements ITypeConverter<AskedVersion>, Typed.Form {
-        /** As kops prints it: "Version 1.32.0 (git-v1.32.0)", and "Client version: 1.32.0" in later ones. */
-        private static final Pattern PRINTED = Pattern.compile("(?i)(?:kops |client )*version:? v?(\\d+\\.\\d+\\S*).*");
-
-        @Override
-        public List<String> meant(String typed) {
-            String bare = Typed.bare(typed);
-            return List.of(PRINTED.matcher(bare).replaceFirst("$1"));
-        }
-
+    static final class KopsVersion implements ITypeConverter<AskedVersion> {
         @Override
         public AskedVersion convert(String value) {
             try {

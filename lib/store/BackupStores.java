@@ -147,6 +147,6 @@ public final class BackupStores {
 
     /** The state store that the option or the environment names. Empty if neither does. */
     public String named(Map<String, String> env) {
-        return (url.isEmpty() ? env.getOrDefault(VARIABLE, "") : url).replaceFirst("/$", "");
+        return (url.isEmpty() ? env.getOrDefault(VARIABLE, "").strip() : url).replaceFirst("/$", "");
     }
 }

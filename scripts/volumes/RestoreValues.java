@@ -50,7 +50,7 @@ public final class RestoreValues {
         @Override
         public Stage convert(String value) {
             for (Stage stage : Stage.values()) {
-                if (stage.word().equals(value)) {
+                if (stage.word().equalsIgnoreCase(value)) {
                     return stage;
                 }
             }
