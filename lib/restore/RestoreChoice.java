@@ -1,5 +1,8 @@
 package restore;
 
+import account.Snapshot;
+import account.SnapshotRecord;
+import account.Trace;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Ledger;
