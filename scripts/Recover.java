@@ -17,6 +17,8 @@
 
 package scripts;
 
+import aws.AwsFailure;
+
 import change.PlanOptions;
 
 import cluster.CommandWords;
@@ -25,8 +27,6 @@ import command.ClusterOptions;
 import command.Context;
 import command.ReportingCommand;
 import command.TextForm;
-
-import ec2.Ec2Writer;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,14 +39,13 @@ import report.Report;
 import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.CommandsFile;
 import scripts.recovery.nodes.NodeCommands;
-import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Databases;
-import scripts.recovery.observe.EvidenceFolders;
-import scripts.recovery.observe.Observer;
 import scripts.recovery.observe.Subject;
 import scripts.recovery.plan.Request;
 import scripts.recovery.run.RecoveryRun;
-import scripts.recovery.run.Wiring;
+import scripts.recovery.run.RecoveryRun.Result;
+import scripts.recovery.state.Check;
+import scripts.recovery.state.Halt;
 import scripts.recovery.view.Dialogue;
 import scripts.volumes.RestoreValues;
 
@@ -56,9 +55,11 @@ import store.BackupStores;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,20 +165,61 @@ public final class Recover extends ReportingCommand {
                                 ops.session().connection(),
                                 ops.console(),
                                 subject.nameOnThisMachine())) {
-            Wiring wiring = wire(ops, subject, givenNodes.orElse(file), databases);
-            Request request = new Request(target, stopNodes, isAbort, false);
-            RecoveryRun recovery = new RecoveryRun(request, plan.named(), wiring);
+            RecoveryRun recovery = observeAndPlan(ops, subject, givenNodes.orElse(file), databases);
             Dialogue dialogue = new Dialogue(ops, recovery, stores, showsTable());
             view = Optional.of(dialogue);
-            Outcome outcome = dialogue.runOrExplain(plan);
-            if (dialogue.wasDeclined()) {
-                databases.keepNothing();
+            try (recovery) {
+                recovery.checkRequest();
+                Check lock = recovery.checkLock();
+                // With --yes, an unfinished recovery still takes its last steps below.
+                boolean isClosed =
+                        !plan.isYes() && !lock.preventsRecovery() && recovery.closeIfUp();
+                recovery.checkPrerequisites(lock);
+                if (!recovery.plan().hasWork()) {
+                    recovery.compareData();
+                    recovery.unlock();
+                    return dialogue.conclude(isClosed ? Result.CLOSED : Result.HEALTHY);
+                }
+
+                recovery.checkPlan();
+                if (!plan.isYes()) {
+                    recovery.countCosts();
+                    if (!dialogue.isConfirmedOnTerminal()) {
+                        recovery.keepReadings();
+                        if (dialogue.wasDeclined()) {
+                            databases.keepNothing();
+                        }
+                        return dialogue.conclude(Result.PLANNED);
+                    }
+                }
+                boolean hasSeenPlan =
+                        !plan.isYes() || plan.named().equals(Optional.of(recovery.plan().id()));
+                if (!hasSeenPlan) {
+                    recovery.checkYesIsEnough();
+                }
+
+                // From here on, the cluster is changed.
+                recovery.lock();
+                recovery.saveEvidence(dialogue.planText());
+                recovery.recordConsent(hasSeenPlan);
+                recovery.takeSteps();
+                recovery.unlock();
+                return dialogue.conclude(Result.DONE);
+            } catch (Halt halt) {
+                return dialogue.explain(halt);
+            } catch (AwsFailure failure) {
+                return dialogue.explain(failure);
+            } catch (IOException | UncheckedIOException failure) {
+                throw dialogue.cannotWriteEvidence(failure.getMessage());
+            } finally {
+                dialogue.reportState();
             }
-            return outcome;
         }
     }
 
-    private Wiring wire(Context ops, Subject subject, NodeCommands functions, Databases databases) {
+    /** Reads EC2, the nodes and the record of an unfinished recovery. It changes nothing. */
+    private RecoveryRun observeAndPlan(
+            Context ops, Subject subject, NodeCommands functions, Databases databases) {
         ClusterShell shell =
                 new ClusterShell(
                         functions,
@@ -187,26 +229,13 @@ public final class Recover extends ReportingCommand {
         if (avoidsInstanceConnect) {
             shell.turnOffInstanceConnect();
         }
-        NodeQueries queries =
-                new NodeQueries(shell, ops.session().queries(), line -> ops.say("  " + line));
-        return new Wiring(
-                subject.name(),
-                subject.nameOnThisMachine(),
-                new Observer(ops.loader(), stores, queries, databases, stopNodes, ops.console()),
-                shell,
-                queries,
-                databases,
-                ops.session().queries(),
-                new Ec2Writer(ops.session().connection()),
-                (which, given, store, progress) -> runCommand(ops, which, given, store, progress),
-                ops.commands()::withStore,
-                initRate,
-                new EvidenceFolders(ops.console().env()),
-                ops::say,
-                isVerbose(),
-                ops.stop());
+        Request request = new Request(target, stopNodes, isAbort, false);
+        RecoveryRun.Options options =
+                new RecoveryRun.Options(request, plan.named(), stores, initRate, isVerbose());
+        return new RecoveryRun(ops, options, subject, shell, databases, Recover::runCommand);
     }
 
+    /** Runs another script as a step of the recovery. */
     private static Report runCommand(
             Context ops,
             CommandStep.Command which,

@@ -6,17 +6,26 @@ import cluster.Clusters;
 import cluster.Instance;
 import cluster.ProblemCode;
 
+import command.Context;
+
+import ec2.Ec2Writer;
+
 import process.Clock;
 
 import report.ChangeSection.Change;
 import report.Report;
 
+import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.nodes.NodeLocks;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.observe.Cost;
+import scripts.recovery.observe.Databases;
+import scripts.recovery.observe.EvidenceFolders;
+import scripts.recovery.observe.Observer;
 import scripts.recovery.observe.RecordSearch;
 import scripts.recovery.observe.StoredRecords;
+import scripts.recovery.observe.Subject;
 import scripts.recovery.observe.Workers;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.EtcdGuard;
@@ -32,29 +41,33 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.RecoveryRecord.Status;
 
+import store.BackupStores;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
-/** One run of recover: it checks that the plan can finish, has it confirmed, and carries it out. */
-public final class RecoveryRun {
+/**
+ * The steps of one run of recover, and what they have found. The script calls them in order. Each
+ * throws a {@link Halt} if the run must not go on.
+ */
+public final class RecoveryRun implements AutoCloseable {
     /**
-     * What the operator has agreed to.
+     * What the command line asks for.
      *
      * @param planId after --plan
-     * @param onTerminal shows the plan and asks. False if there is no terminal
-     * @param planText the plan as it was shown, or as it would have been
+     * @param initRate in MiB/s, for the volumes that are restored from snapshots
      */
-    public record Answer(
-            boolean isYes,
+    public record Options(
+            Request request,
             Optional<String> planId,
-            BooleanSupplier onTerminal,
-            Supplier<String> planText) {}
+            BackupStores stores,
+            Optional<Integer> initRate,
+            boolean isVerbose) {}
 
     /** How a run can end without a {@link Halt}. */
     public enum Result {
@@ -65,13 +78,19 @@ public final class RecoveryRun {
         DONE
     }
 
-    private final Request request;
-    private final Wiring tools;
+    /** After these, the operator reviews the plan and runs the command again. */
+    private static final Set<ProblemCode> NEEDS_REVIEW =
+            Set.of(ProblemCode.LOSS_NOT_CONFIRMED, ProblemCode.PLAN_DIFFERS);
+
+    private final Context ops;
+    private final Options options;
+    private final NodeQueries queries;
+    private final Ec2Writer writer;
     private final StoredRecords stored;
     private final Watch seen;
     private final Evidence evidence;
     private final Progress progress;
-    private final NodeLocks locks;
+    private final ClusterLock lock;
     private final Journal journal;
     private final VolumeActions volumes;
     private final StepActions actions;
@@ -86,34 +105,73 @@ public final class RecoveryRun {
 
     private boolean isApplying;
     private boolean hasSavedLogs;
+    private boolean isUnlocked;
 
-    /** Reads the cluster and its records, and plans. */
-    public RecoveryRun(Request request, Optional<String> planId, Wiring tools) {
-        this.request = request;
-        this.tools = tools;
-        Clock clock = tools.stop().clock();
-        Planner planner = new Planner(request, tools.observer().readings());
-        String operator = tools.operator();
+    /** Reads EC2, the nodes and the record of an unfinished recovery, and plans. */
+    public RecoveryRun(
+            Context ops,
+            Options options,
+            Subject subject,
+            ClusterShell shell,
+            Databases databases,
+            VolumeActions.Commands commands) {
+        this.ops = ops;
+        this.options = options;
+        queries = new NodeQueries(shell, ops.session().queries(), line -> ops.say("  " + line));
+        writer = new Ec2Writer(ops.session().connection());
+        Clock clock = ops.stop().clock();
+        String operator = operator();
+        EvidenceFolders folders = new EvidenceFolders(ops.console().env());
+
+        Observer observer =
+                new Observer(
+                        ops.loader(),
+                        options.stores(),
+                        queries,
+                        databases,
+                        request().stopNodes(),
+                        ops.console());
+        Planner planner = new Planner(request(), observer.readings());
         RecordSearch.Found found =
-                new RecordSearch(tools.observer(), planner, tools.folders())
-                        .find(tools.subject(), operator, clock.instant());
-        RecoveryRecord record = found.now().record();
+                new RecordSearch(observer, planner, folders)
+                        .find(subject.name(), operator, clock.instant());
         stored = found.stored();
-        seen = new Watch(tools.observer(), planner.forRun(planId, found.now()), found.now());
+        seen = new Watch(observer, planner.forRun(options.planId(), found.now()), found.now());
         firstPlan = seen.plan();
-        evidence = new Evidence(stored.folderOf(record).orElse(tools.folders().newFolder(record)));
-        progress = new Progress(tools.stderr(), evidence::log, tools.isVerbose(), tools.stop());
-        locks = new NodeLocks(tools.shell(), operator, clock.instant());
+
+        evidence = new Evidence(stored.folderOf(record()).orElse(folders.newFolder(record())));
+        progress = new Progress(ops::say, evidence::log, options.isVerbose(), ops.stop());
+        NodeLocks locks = new NodeLocks(shell, operator, clock.instant());
+        lock = new ClusterLock(new MachineLock(subject.nameOnThisMachine()), locks, clock);
         NodeActions nodes =
-                new NodeActions(tools.shell(), evidence.folder(), locks.run(), progress::detail);
+                new NodeActions(shell, evidence.folder(), locks.run(), progress::detail);
         journal = new Journal(seen, nodes, evidence, clock);
-        volumes = new VolumeActions(tools, seen, journal, evidence, progress);
+        volumes =
+                new VolumeActions(
+                        ops, commands, options.initRate(), seen, journal, evidence, progress);
         Programs programs =
                 new Programs(seen, nodes, journal, new MemberWaits(seen, nodes, progress));
-        actions = new StepActions(programs, volumes, hungNodes(), tools.databases(), progress);
+        actions = new StepActions(programs, volumes, hungNodes(), databases, progress);
     }
 
-    public Result run(Answer answer) throws Halt, IOException {
+    /** Who runs it, as one shell word. */
+    private static String operator() {
+        return (System.getProperty("user.name") + "@" + host()).replaceAll("[^\\w.@-]", "_");
+    }
+
+    /** Asking the resolver for it can take many seconds. */
+    private static String host() {
+        try {
+            Process uname = new ProcessBuilder("uname", "-n").start();
+            return new String(uname.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .strip();
+        } catch (IOException none) {
+            return "unknown";
+        }
+    }
+
+    /** Refuses a request that has no plan, or that names a node of another cluster. */
+    public void checkRequest() throws Halt {
         if (plan().refusal().isPresent()) {
             throw plan().refusal().get();
         }
@@ -121,29 +179,12 @@ public final class RecoveryRun {
             Promises.beforeSuccess(plan());
         }
         checkStopNodes();
-        try (ClusterLock lock =
-                new ClusterLock(new MachineLock(tools.lockName()), locks, progress.clock())) {
-            Check lockCheck = lock.check(now());
-            boolean isClosed = !answer.isYes() && !lockCheck.preventsRecovery() && closeIfUp(lock);
-            check(lockCheck);
-            if (!plan().hasWork()) {
-                compareData();
-                return isClosed ? Result.CLOSED : Result.HEALTHY;
-            }
-            return confirmAndApply(answer, lock);
-        } catch (Halt stopped) {
-            if (Set.of(ProblemCode.LOSS_NOT_CONFIRMED, ProblemCode.PLAN_DIFFERS)
-                    .contains(stopped.code())) {
-                seen.readings().keepIn(evidence.folder());
-            }
-            throw stopped;
-        }
     }
 
     /** In a recovery that has begun, the node may have been replaced already. */
     private void checkStopNodes() throws Halt {
         String cluster = now().cluster();
-        for (String id : record().isOpen() ? List.<String>of() : request.stopNodes()) {
+        for (String id : record().isOpen() ? List.<String>of() : request().stopNodes()) {
             Instance node = now().facts().instances().get(id);
             if (node == null || !Clusters.isNodeOf(cluster, node)) {
                 throw new Halt(
@@ -153,8 +194,16 @@ public final class RecoveryRun {
         }
     }
 
-    /** The recovery was finished by hand, or was interrupted when only its snapshots were left. */
-    private boolean closeIfUp(ClusterLock lock) throws Halt, IOException {
+    /** Whether another recovery is running. It takes no lock. */
+    public Check checkLock() throws IOException {
+        return lock.check(now());
+    }
+
+    /**
+     * Closes the record of a recovery that was finished by hand, or was interrupted when only its
+     * snapshots were left. Returns whether it did.
+     */
+    public boolean closeIfUp() throws Halt, IOException {
         boolean isUp =
                 now().acceptsWrites()
                         && now().isEveryMemberKnown()
@@ -167,7 +216,7 @@ public final class RecoveryRun {
                 || stored.formatCheck().isPresent()) {
             return false;
         }
-        lock.acquire(now());
+        lock();
         compareData();
         plan().strategy().notes().stream()
                 .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
@@ -176,7 +225,8 @@ public final class RecoveryRun {
         return true;
     }
 
-    private void check(Check lockCheck) throws Halt {
+    /** Checks that the plan can finish, or on a healthy cluster that a recovery could. */
+    public void checkPrerequisites(Check lockCheck) throws Halt {
         saveLogs();
         boolean hasWork = plan().hasWork();
         boolean isDrill = !hasWork && plan().causes().isEmpty();
@@ -186,7 +236,7 @@ public final class RecoveryRun {
             checks.add(lockCheck);
             throw new Halt(ProblemCode.CHECK_FAILED, lockCheck.failures().get(0));
         }
-        checks.addAll(new Preflight(plan(), isDrill, tools.queries(), tools.writer()).run());
+        checks.addAll(new Preflight(plan(), isDrill, queries, writer).run());
         checks.addAll(furtherChecks(isDrill));
         stored.formatCheck().ifPresent(checks::add);
         if (hasWork) {
@@ -232,52 +282,89 @@ public final class RecoveryRun {
         return further;
     }
 
-    private Result confirmAndApply(Answer answer, ClusterLock lock) throws Halt, IOException {
+    /** Refuses a plan that would endanger a serving etcd, or that --plan does not name. */
+    public void checkPlan() throws Halt {
         EtcdGuard.check(plan());
         Consent consent = new Consent(plan());
-        if (answer.planId().filter(id -> !consent.knows(id)).isPresent()) {
+        if (options.planId().filter(id -> !consent.knows(id)).isPresent()) {
             countCosts();
+            keepReadings();
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
-        if (!answer.isYes()) {
+    }
+
+    /** Refuses a plan that the operator must see first, for example because it loses writes. */
+    public void checkYesIsEnough() throws Halt {
+        Optional<Halt> objection = new Consent(plan()).objectionAtStart(request().target());
+        if (objection.isPresent()) {
             countCosts();
-        }
-        if (!answer.isYes() && !answer.onTerminal().getAsBoolean()) {
-            seen.readings().keepIn(evidence.folder());
-            return Result.PLANNED;
-        }
-        boolean hasSeenPlan = !answer.isYes() || answer.planId().equals(Optional.of(plan().id()));
-        Optional<Halt> objection = consent.objectionAtStart(request.target());
-        if (!hasSeenPlan && objection.isPresent()) {
-            countCosts();
+            keepReadings();
             throw objection.get();
         }
+    }
+
+    /** Keeps other recoveries out, on this machine and on every node that answers. */
+    public void lock() throws Halt, IOException {
         lock.acquire(now());
+    }
+
+    public void unlock() throws IOException {
+        if (!isUnlocked) {
+            isUnlocked = true;
+            lock.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        unlock();
+    }
+
+    /** Creates the evidence folder, with the plan and any damaged records from the nodes. */
+    public void saveEvidence(String planText) throws IOException {
         evidence.create();
         evidence.keepDamaged(stored.damagedFiles());
         filePrefix = "recover-" + Report.second(progress.clock().instant()).replaceAll("[-:]", "");
-        save("-plan.txt", answer.planText().get() + "\nPlan id: " + plan().id() + "\n");
+        save("-plan.txt", planText + "\nPlan id: " + plan().id() + "\n");
+    }
+
+    /** Notes what the operator has agreed to. No later plan of this recovery may lose more. */
+    public void recordConsent(boolean hasSeenPlan) {
         if (hasSeenPlan || !record().confirmation().isGiven()) {
-            confirm(consent);
+            confirm(new Consent(plan()));
         }
         record().become(plan().isAbort() ? Status.ABORTING : Status.RUNNING);
-        isApplying = true;
-        now().access().ifPresent(how -> tools.stderr().accept("Access: " + how));
-        tools.stderr().accept("Evidence: " + evidence.folder());
         if (hasSeenPlan) {
             seen.reviewed();
         }
+    }
+
+    /** Changes the cluster, one step at a time. See {@link ControlLoop}. */
+    public void takeSteps() throws Halt {
+        isApplying = true;
+        now().access().ifPresent(how -> ops.say("Access: " + how));
+        ops.say("Evidence: " + evidence.folder());
         try {
             new ControlLoop(seen, actions, journal, lock, progress).run();
         } catch (Halt | AwsFailure failed) {
             evidence.log("Error: " + failed.getMessage());
+            if (failed instanceof Halt halt && NEEDS_REVIEW.contains(halt.code())) {
+                keepReadings();
+            }
             throw failed;
         }
-        return Result.DONE;
     }
 
-    /** Only for a plan that awaits a decision, because it reads whole databases. */
-    private void countCosts() {
+    /** Keeps what was downloaded, for the run that confirms the plan. */
+    public void keepReadings() {
+        seen.readings().keepIn(evidence.folder());
+    }
+
+    /**
+     * Counts the objects that the plan gives up. It reads whole databases, so it is only for a plan
+     * that awaits a decision.
+     */
+    public void countCosts() {
         costs = seen.readings().costsOf(plan());
         countedPlan = plan().id();
     }
@@ -299,8 +386,7 @@ public final class RecoveryRun {
         try {
             evidence.save(filePrefix + suffix, text);
         } catch (IOException e) {
-            tools.stderr()
-                    .accept("WARNING: cannot save " + filePrefix + suffix + ": " + e.getMessage());
+            ops.say("WARNING: cannot save " + filePrefix + suffix + ": " + e.getMessage());
         }
     }
 
@@ -313,7 +399,8 @@ public final class RecoveryRun {
         }
     }
 
-    private void compareData() throws Halt {
+    /** Fails if the members of an etcd cluster have different data. */
+    public void compareData() throws Halt {
         List<String> differences = differences();
         if (!differences.isEmpty()) {
             throw new Halt(ProblemCode.ETCD_SILENT, differences.get(0));
@@ -323,14 +410,14 @@ public final class RecoveryRun {
     private List<String> differences() {
         return now().etcds().stream()
                 .filter(etcd -> now().lacksComparison(etcd.etcd()) || !now().serves(etcd.etcd()))
-                .flatMap(etcd -> tools.queries().checkSameData(etcd, now()).stream())
+                .flatMap(etcd -> queries.checkSameData(etcd, now()).stream())
                 .toList();
     }
 
     private void saveLogs() {
         Causes causes = plan().causes();
         if (!causes.isEmpty()) {
-            hasSavedLogs |= tools.queries().saveLogs(now(), causes, evidence.folder());
+            hasSavedLogs |= queries.saveLogs(now(), causes, evidence.folder());
         }
     }
 
@@ -340,19 +427,19 @@ public final class RecoveryRun {
             seen.refresh();
             saveLogs();
         }
-        logs = tools.queries().lastLogLines(now());
+        logs = queries.lastLogLines(now());
     }
 
     public HungNodes hungNodes() {
-        return new HungNodes(tools.ec2(), tools.writer());
+        return new HungNodes(ops.session().queries(), writer);
     }
 
     public Workers workers() {
-        return new Workers(tools.ec2(), tools.queries());
+        return new Workers(ops.session().queries(), queries);
     }
 
     public Request request() {
-        return request;
+        return options.request();
     }
 
     public RecoveryPlan plan() {

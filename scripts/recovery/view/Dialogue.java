@@ -2,8 +2,6 @@ package scripts.recovery.view;
 
 import aws.AwsFailure;
 
-import change.PlanOptions;
-
 import cluster.ProblemCode;
 
 import command.Context;
@@ -24,9 +22,7 @@ import store.BackupStores;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +33,7 @@ public final class Dialogue {
     private final RecoveryRun recovery;
     private final BackupStores stores;
     private final boolean showsTable;
+    private final Advice advice;
     private Optional<Foreseen> stoppedBy = Optional.empty();
     private Optional<String> shownPlan = Optional.empty();
 
@@ -45,10 +42,7 @@ public final class Dialogue {
         this.recovery = recovery;
         this.stores = stores;
         this.showsTable = showsTable;
-    }
-
-    public Outcome runOrExplain(PlanOptions plan) {
-        Advice advice =
+        advice =
                 new Advice(
                         recovery,
                         ops.report(),
@@ -57,33 +51,43 @@ public final class Dialogue {
                         ops.awsErrors(),
                         stores.again(),
                         ops.console());
-        RecoveryRun.Answer answer =
-                new RecoveryRun.Answer(
-                        plan.isYes(), plan.named(), this::isConfirmedOnTerminal, this::planText);
-        try {
-            return advice.after(recovery.run(answer));
-        } catch (Halt halt) {
-            if (ops.stop().isAsked()) {
-                ops.report().next(ops.commands().same(List.of()));
-                return Outcome.INTERRUPTED;
-            }
-            Foreseen failure = advice.halted(halt);
-            return stopWith(failure, advice.isExplainedOnScreen(halt) || endsInTable());
-        } catch (AwsFailure failure) {
-            if (!recovery.isApplying()) {
-                throw failure;
-            }
-            return stopWith(advice.cutOff(failure), endsInTable());
-        } catch (IOException | UncheckedIOException e) {
-            String cause = "Cannot write to " + recovery.evidence() + ": " + e.getMessage();
-            throw advice.halted(
-                    new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
-        } finally {
-            describe(ops.report());
-            boolean hasStopped = stoppedBy.isPresent() || ops.stop().isAsked();
-            if (recovery.isApplying() && hasStopped && !endsInTable()) {
-                new LastLines(recovery).asMessages().forEach(ops::say);
-            }
+    }
+
+    /** Suggests the next commands, and returns the outcome. */
+    public Outcome conclude(RecoveryRun.Result result) {
+        return advice.after(result);
+    }
+
+    /** Throws the error, unless the run was interrupted or the table says the same. */
+    public Outcome explain(Halt halt) {
+        if (ops.stop().isAsked()) {
+            ops.report().next(ops.commands().same(List.of()));
+            return Outcome.INTERRUPTED;
+        }
+        Foreseen failure = advice.halted(halt);
+        return stopWith(failure, advice.isExplainedOnScreen(halt) || endsInTable());
+    }
+
+    /** Before the first change, it is an AWS error as in any other command. */
+    public Outcome explain(AwsFailure failure) {
+        if (!recovery.isApplying()) {
+            throw failure;
+        }
+        return stopWith(advice.cutOff(failure), endsInTable());
+    }
+
+    public Foreseen cannotWriteEvidence(String why) {
+        String cause = "Cannot write to " + recovery.evidence() + ": " + why;
+        return advice.halted(
+                new Halt(ProblemCode.CHECK_FAILED, cause + ". Set EVIDENCE to a directory."));
+    }
+
+    /** Reports the state in which the run leaves the cluster, however it has ended. */
+    public void reportState() {
+        describe(ops.report());
+        boolean hasStopped = stoppedBy.isPresent() || ops.stop().isAsked();
+        if (recovery.isApplying() && hasStopped && !endsInTable()) {
+            new LastLines(recovery).asMessages().forEach(ops::say);
         }
     }
 
@@ -111,7 +115,8 @@ public final class Dialogue {
         return failure.outcome();
     }
 
-    private boolean isConfirmedOnTerminal() {
+    /** Shows the plan and asks. False if there is no terminal. */
+    public boolean isConfirmedOnTerminal() {
         if (!ops.console().isInteractive()) {
             return false;
         }
@@ -136,8 +141,8 @@ public final class Dialogue {
         return text.toString(StandardCharsets.UTF_8);
     }
 
-    /** Without colours. */
-    private String planText() {
+    /** The plan as it was shown, or as it would have been, without colours. */
+    public String planText() {
         return shownPlan.orElseGet(this::renderedPlan).replaceAll("\\e\\[\\d+m", "");
     }
 
