@@ -21,10 +21,16 @@
 
 package scripts;
 
+import cluster.CommandWords;
+import cluster.ProblemCode;
+import cluster.Snapshot;
+
 import command.ClusterOptions;
 import command.Context;
 import command.ReportingCommand;
 import command.TextForm;
+
+import data.EtcdPrograms.MissingEtcd;
 
 import etcd.PrivateFolder;
 
@@ -37,23 +43,30 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import report.Foreseen;
 import report.Outcome;
 import report.Report;
 
 import restoretest.StartOptions;
 
+import scripts.export.BackupPlace;
+import scripts.export.Copier;
 import scripts.export.CopyList;
 import scripts.export.ExportOptions;
 import scripts.export.Exporter;
+import scripts.export.NamedBackups;
+import scripts.export.StoredBackups;
+import scripts.export.Unserved;
 import scripts.inspect.Findings;
-import scripts.inspect.LocalReads;
 import scripts.inspect.Request;
+import scripts.inspect.SnapshotFinder;
 import scripts.inspect.Volumes;
 
 import store.BackupFiles;
 
 import tools.jackson.databind.node.ObjectNode;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,38 +217,110 @@ public final class InspectSnapshot extends ReportingCommand {
 
     @Override
     protected Outcome run(Context ops) {
-        PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
+        Path temporary = PrivateFolder.parent(ops.console().env());
+        PrivateFolder.sweep(temporary); // A killed run may have left Secrets there.
         Request request = new Request(snapshots, Optional.ofNullable(set), files, deep, budget);
         Volumes volumes = new Volumes(ops, request);
-        try (Exporter exporter = new Exporter(ops, exportOptions, volumes, volumes::cluster)) {
-            return inspect(ops, request, volumes, exporter);
+        findings = new Findings(ops, start, exportOptions.isExporting(), volumes);
+
+        // Read what each member would start with, and check whether they can form a quorum.
+        List<Inspected> members = volumes.read();
+        List<Judged> etcds = Judged.of(members);
+        findings.addVolumes(members, etcds);
+
+        // The other steps copy whole databases into the temporary folder.
+        try (Copier copier = new Copier(ops, exportOptions, volumes)) {
+            StoredBackups store = new StoredBackups(ops, exportOptions, volumes.cluster(), copier);
+            List<BackupPlace> backups = findNamedBackups(request, store);
+            List<Inspected> intact =
+                    findings.backups().check(backups, start.isAsked(), members, copier);
+            if (exportOptions.isExporting()) {
+                refuseIfDamaged(ops, findings.backups(), volumes.cluster());
+            }
+            findings.backups().problems().forEach(ops.report()::add);
+
+            // Rank all copies by their writes, together with the newest backups in S3.
+            List<Inspected> named = Stream.concat(members.stream(), intact.stream()).toList();
+            boolean mayCallAws = !request.isOfFiles() || exportOptions.isToS3();
+            List<Inspected> newest =
+                    mayCallAws && !members.isEmpty() ? store.newest(members) : List.of();
+            if (members.isEmpty() && exportOptions.isToS3()) {
+                store.storesOf(named); // The export needs its destination.
+            }
+            CopyList copies = new CopyList(Stream.concat(named.stream(), newest.stream()).toList());
+            findings.addCopies(copies);
+
+            if (hasNames) {
+                copies.readNames(copier);
+            }
+            if (notIn != null) {
+                RecoveryPoint other = readNotIn(ops, volumes, store, copier);
+                Unserved lost = new Unserved(other.name());
+                lost.compare(named, newest, other.data(), copier);
+                lost.reversedOrder().ifPresent(ops.report()::add);
+                findings.addLostObjects(lost);
+            }
+            if (exportOptions.isExporting()) {
+                Exporter exporter = new Exporter(ops, exportOptions, store, copier);
+                findings.addExportsOf(exporter);
+                return exporter.export(copies);
+            }
+            if (start.isAsked()) {
+                for (Judged etcd : etcds) {
+                    start.prove(volumes.forRestoreTest(etcd), copier.here(), ops.report());
+                }
+            }
+            return findings.outcome();
+        } catch (IOException cannot) {
+            throw explain(cannot, temporary);
         }
     }
 
-    private Outcome inspect(Context ops, Request request, Volumes volumes, Exporter exporter) {
-        LocalReads local = new LocalReads(ops, request, exportOptions, volumes, exporter);
-        findings = new Findings(ops, start, exporter, volumes);
+    private static List<BackupPlace> findNamedBackups(Request request, StoredBackups store)
+            throws IOException {
+        List<BackupPlace> places = new ArrayList<>();
+        request.s3Backup().map(store::find).ifPresent(places::addAll);
+        for (Path file : request.backupFiles()) {
+            places.add(BackupPlace.of(file));
+        }
+        return places;
+    }
 
-        List<Inspected> read = volumes.read();
-        List<Judged> etcds = findings.addVolumes(read);
-        List<Inspected> named = local.withNamedBackups(read, findings.backups(), start.isAsked());
-        List<Inspected> stored = local.storedBackups(read, named);
-        CopyList copies = findings.addCopies(named, stored);
-        if (hasNames) {
-            local.compareKeys(copies);
+    /** A snapshot set or an S3 backup. */
+    private record RecoveryPoint(String name, List<Inspected> data) {}
+
+    private RecoveryPoint readNotIn(
+            Context ops, Volumes volumes, StoredBackups store, Copier copier) throws IOException {
+        if (!Request.isBackup(notIn)) {
+            List<Snapshot> found = new SnapshotFinder(ops).ofSet(notIn);
+            return new RecoveryPoint(SnapshotFinder.nameOf(found), volumes.read(found));
         }
-        if (notIn != null) {
-            findings.addLostObjects(local.notIn(notIn, named, stored));
+        NamedBackups checks = new NamedBackups();
+        List<Inspected> intact = checks.check(store.find(notIn), false, List.of(), copier);
+        refuseIfDamaged(ops, checks, volumes.cluster());
+        return new RecoveryPoint(notIn, intact);
+    }
+
+    private static void refuseIfDamaged(Context ops, NamedBackups checks, String cluster) {
+        if (!checks.problems().isEmpty()) {
+            throw ops.refuse(
+                    checks.problems(), ops.commands().of("list-snapshots", "--cluster", cluster));
         }
-        if (exportOptions.isExporting()) {
-            return exporter.export(copies);
+    }
+
+    private static Foreseen explain(IOException cannot, Path temporary) {
+        if (cannot instanceof MissingEtcd missing) {
+            return new Foreseen(
+                    Outcome.UNKNOWN,
+                    ProblemCode.NO_ETCD,
+                    "starting the backup: " + missing.getMessage(),
+                    missing.remedy());
         }
-        if (start.isAsked()) {
-            for (Judged etcd : etcds) {
-                start.prove(volumes.forRestoreTest(etcd), exporter.here(), ops.report());
-            }
-        }
-        return findings.outcome();
+        return new Foreseen(
+                Outcome.UNKNOWN,
+                ProblemCode.EXPORT_FAILED,
+                "cannot copy data locally: " + cannot.getMessage(),
+                "df -h " + CommandWords.quoted(temporary.toString()));
     }
 
     @Override

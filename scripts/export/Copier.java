@@ -1,11 +1,13 @@
 package scripts.export;
 
-import aws.Connection;
-
 import cluster.Plural;
+import cluster.RecordSource;
+
+import command.Context;
 
 import data.EtcdPrograms.MissingEtcd;
 import data.JoinedData;
+import data.LocalRecords;
 import data.MemberFiles;
 import data.OpenedBackup;
 import data.Workplace;
@@ -24,23 +26,44 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Brings the data of a copy onto this machine, and has an etcd replay its WAL. Each method throws a
  * {@link Flaw} if the data is damaged.
- *
- * @param connection is not made for files
- * @param logged the backups that the log has named; a comparison reads each of them again
  */
-public record Copier(
-        Workplace here, Supplier<Connection> connection, Set<String> logged, KeptBackups kept) {
+public final class Copier implements AutoCloseable {
     /** What is done with the data before it is deleted. */
     interface Use<T> {
         T of(CopiedData data) throws IOException;
+    }
+
+    private final Context ops;
+    private final Workplace here;
+
+    /** The backups that the log has named. A comparison reads each of them again. */
+    private final Set<String> logged = new HashSet<>();
+
+    private Optional<PrivateFolder> keptBackups = Optional.empty();
+
+    public Copier(Context ops, ExportOptions options, Workplace.ImageSource images) {
+        this.ops = ops;
+        Map<String, String> env = ops.console().env();
+        here =
+                new Workplace(
+                        images,
+                        options.etcds.programs(env),
+                        PrivateFolder.parent(env),
+                        ops.stop()::isAsked,
+                        ops::say);
+    }
+
+    public Workplace here() {
+        return here;
     }
 
     <T> T copy(FoundCopy from, Use<T> use) throws IOException {
@@ -62,18 +85,45 @@ public record Copier(
     OpenedBackup open(String location, Path folder) throws IOException {
         OpenedBackup opened =
                 location.startsWith("s3://")
-                        ? OpenedBackup.download(connection.get(), location, folder)
+                        ? OpenedBackup.download(ops.session().connection(), location, folder)
                         : OpenedBackup.of(Path.of(location), folder);
         if (logged.add(location)) {
-            here.say().accept("Read backup " + location);
+            ops.say("Read backup " + location);
         }
         return opened;
+    }
+
+    /**
+     * Keeps a backup, packed, until the run ends, because comparisons read it again.
+     *
+     * @param downloads a folder that is about to be deleted. The user's own file is not in it
+     */
+    RecordSource keep(OpenedBackup opened, Path downloads) throws IOException {
+        if (keptBackups.isEmpty()) {
+            keptBackups = Optional.of(PrivateFolder.in(here.folder()));
+        }
+        Path own = Files.createTempDirectory(keptBackups.get().path(), "backup");
+        boolean isDownload = opened.packed().startsWith(downloads);
+        Path packed = own.resolve(opened.packed().getFileName());
+        return new LocalRecords(
+                isDownload ? Files.move(opened.packed(), packed) : opened.packed(), own);
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (keptBackups.isPresent()) {
+                keptBackups.get().close();
+            }
+        } catch (IOException left) {
+            ops.say("WARNING: " + left.getMessage());
+        }
     }
 
     private CopiedData member(FoundCopy copy, Path folder) throws IOException {
         MemberFiles.extract(here.volumes(), copy.in(), copy.copy(), folder);
         JoinedData joined = JoinedData.of(folder, copy.copy());
-        here.say().accept("Read the data of " + copy.place());
+        ops.say("Read the data of " + copy.place());
         CopiedData data = CopiedData.whole(MemberFiles.database(folder));
         if (copy.copy().entriesAfterDatabase().isEmpty()) {
             data = data.without(Omission.unknown("its WAL cannot be read", ""));
@@ -102,12 +152,7 @@ public record Copier(
         Files.copy(data.database(), asItWas);
         try {
             replay(etcd, joined);
-            here.say()
-                    .accept(
-                            "etcd "
-                                    + etcd.version()
-                                    + " replayed "
-                                    + Plural.of(joined.entries(), "entry"));
+            ops.say("etcd " + etcd.version() + " replayed " + Plural.of(joined.entries(), "entry"));
             return data.readBy(etcd.version());
         } catch (InterruptedIOException interrupted) {
             throw interrupted;

@@ -14,12 +14,9 @@ import cluster.ProblemCode;
 
 import command.Context;
 
-import data.Workplace;
-
 import etcd.PrivateFolder;
 
 import image.Flaw;
-import image.Inspected;
 
 import report.Foreseen;
 import report.Outcome;
@@ -30,10 +27,8 @@ import scripts.export.ExportChoice.Chosen;
 import store.BackupFiles;
 import store.BackupStore;
 import store.StoreAcl;
-import store.StoreContents;
 
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,184 +39,30 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Finds a cluster's S3 backups, and with --export writes the newest data as a backup that
- * etcd-manager restores.
- */
-public final class Exporter implements AutoCloseable {
+/** Writes the newest data as a backup that etcd-manager restores, to a folder or to S3. */
+public final class Exporter {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private static final List<String> KNOWN_ETCDS = List.of("main", "events", "cilium", "leases");
-
     private final Context ops;
     private final ExportOptions options;
-    private final Workplace.ImageSource images;
-    private final Supplier<String> cluster;
+    private final StoredBackups stored;
+    private final Copier copier;
     private final List<Exported> exports = new ArrayList<>();
-    private final Set<String> loggedBackups = new HashSet<>();
-    private final KeptBackups keptBackups = new KeptBackups();
 
-    /** The backup stores of the cluster, by etcd cluster. */
-    private final Map<String, BackupStore> found = new TreeMap<>();
-
-    /** Empty in an export from files to a folder, which makes no AWS calls. */
-    private Optional<StoreContents> stateStore = Optional.empty();
-
-    /**
-     * @param cluster whose backup stores are read. Its name may be known only from the snapshots.
-     */
-    public Exporter(
-            Context ops,
-            ExportOptions options,
-            Workplace.ImageSource images,
-            Supplier<String> cluster) {
+    public Exporter(Context ops, ExportOptions options, StoredBackups stored, Copier copier) {
         this.ops = ops;
         this.options = options;
-        this.images = images;
-        this.cluster = cluster;
-    }
-
-    @Override
-    public void close() {
-        try {
-            keptBackups.close();
-        } catch (IOException left) {
-            ops.say("WARNING: " + left.getMessage());
-        }
-    }
-
-    private Path temporary() {
-        return PrivateFolder.parent(ops.console().env());
-    }
-
-    public Workplace here() {
-        return new Workplace(
-                images,
-                options.etcds.programs(ops.console().env()),
-                temporary(),
-                () -> ops.stop().isAsked(),
-                ops::say);
-    }
-
-    /** Brings the data of a copy onto this machine. */
-    public Copier copier() {
-        return new Copier(here(), () -> ops.session().connection(), loggedBackups, keptBackups);
-    }
-
-    /**
-     * The newest backups that etcd-manager has taken of the same etcd clusters; none where no state
-     * store is named.
-     */
-    public List<Inspected> backups(List<Inspected> volumes) {
-        StoredBackups stored = new StoredBackups(copier(), ops.report()::add);
-        List<Inspected> backups = new ArrayList<>();
-        for (BackupStore store : storesOf(volumes)) {
-            backups.addAll(stored.newest(store, FoundCopy.of(volumes)));
-        }
-        return backups;
-    }
-
-    /** The backup stores of the etcd clusters to which these copies belong. */
-    public List<BackupStore> storesOf(List<Inspected> copies) {
-        StoreContents contents =
-                look(
-                        FoundCopy.of(copies).stream()
-                                .map(FoundCopy::etcd)
-                                .collect(Collectors.toSet()));
-        return contents.spec().members().isEmpty() ? List.of() : contents.backups();
-    }
-
-    /** The backup of this name, in each etcd cluster that has one. */
-    public List<BackupPlace> findBackup(String name) {
-        StoreContents contents =
-                look(ops.scope().etcds().isEmpty() ? KNOWN_ETCDS : ops.scope().etcds());
-        List<BackupPlace> places = new ArrayList<>();
-        for (BackupStore store : contents.backups()) {
-            if (store.backups().contains(name)) {
-                BackupFiles files = store.files().get(name);
-                if (files.isArchived()) {
-                    Problem archived = files.archivedProblem(Problem.Severity.ERROR);
-                    throw ops.refuse(List.of(archived), archived.hint());
-                }
-                places.add(
-                        new BackupPlace(
-                                files.url(), Optional.of(store.etcd()), BackupStore.time(name)));
-            }
-        }
-        if (places.isEmpty()) {
-            throw missingBackup(name, contents);
-        }
-        return places;
-    }
-
-    private Foreseen missingBackup(String name, StoreContents contents) {
-        if (contents.url().isEmpty()) {
-            return ops.refuse(
-                    List.of(
-                            Problem.error(
-                                    ProblemCode.NO_SNAPSHOT,
-                                    name,
-                                    "a backup is found only with a state store")),
-                    ops.commands().same(List.of("--state-store", "s3://BUCKET")));
-        }
-        if (contents.entries().stream().anyMatch(entry -> entry.failure().isPresent())) {
-            return new Foreseen(
-                    Outcome.UNKNOWN,
-                    ProblemCode.BACKUP_UNREAD,
-                    "cannot look for the backup: " + contents.problems().get(0).summary(),
-                    ops.commands().same(List.of()));
-        }
-        String why =
-                "the state store has no such backup. etcd-manager deletes most backups after an hour";
-        return ops.refuse(
-                List.of(Problem.error(ProblemCode.NO_SNAPSHOT, name, why)),
-                ops.commands()
-                        .of(
-                                List.of("list-snapshots", "--cluster", cluster.get()),
-                                options.stores.again()));
-    }
-
-    private StoreContents look(Collection<String> etcds) {
-        if (stateStore.filter(known -> known.covers(etcds)).isPresent()) {
-            return stateStore.get().only(etcds);
-        }
-        Map<String, String> env = new HashMap<>(ops.console().env());
-        if (options.isToS3()) {
-            env.putIfAbsent(
-                    "KOPS_STATE_STORE", options.where.replaceFirst("^(s3://[^/]+).*", "$1"));
-        }
-        StoreContents contents =
-                options.stores.look(ops.session().connection(), env, cluster.get(), etcds);
-        stateStore = Optional.of(contents);
-        List<Problem> problems = new ArrayList<>(contents.problems());
-        if (options.stores.named(ops.console().env()).isEmpty()) {
-            // The export's bucket was only a guess, and need not contain the cluster.
-            problems.removeIf(problem -> problem.severity() == Problem.Severity.WARNING);
-        }
-        problems.forEach(ops.report()::add);
-        if (!contents.spec().members().isEmpty()) {
-            contents.backups().forEach(store -> found.put(store.etcd(), store));
-        }
-        return contents;
-    }
-
-    private String backupStoreUrl(String etcd) {
-        return stateStore
-                .map(contents -> contents.address(etcd))
-                .orElseGet(() -> options.stores.address(ops.console().env(), cluster.get(), etcd));
+        this.stored = stored;
+        this.copier = copier;
     }
 
     /** Makes a backup for each etcd cluster, or plans it. */
@@ -259,7 +100,7 @@ public final class Exporter implements AutoCloseable {
     }
 
     private Foreseen cannotWrite(IOException why) {
-        List<String> places = new ArrayList<>(List.of(temporary().toString()));
+        List<String> places = new ArrayList<>(List.of(copier.here().folder().toString()));
         if (!options.isToS3()) {
             places.add(options.where);
         }
@@ -273,7 +114,7 @@ public final class Exporter implements AutoCloseable {
     private Exported make(
             Chosen chosen, PrivateFolder folder, String store, Collection<String> taken)
             throws IOException {
-        Exported exported = Exported.make(copier(), chosen, folder, store, taken);
+        Exported exported = Exported.make(copier, chosen, folder, store, taken);
         exported.newerBackup().ifPresent(backup -> ops.report().add(newer(backup, exported)));
         if (!exported.isWhole()) {
             ops.report().add(exported.behind());
@@ -305,7 +146,7 @@ public final class Exporter implements AutoCloseable {
             String name = exported.name();
             ops.say("Wrote backup " + name + " to " + store);
             told(exported);
-            String there = backupStoreUrl(etcd) + "/" + name;
+            String there = stored.backupStoreUrl(etcd) + "/" + name;
             if (exported.newerBackup().isPresent()) {
                 // The older one would give up the writes in between.
                 ops.report().next(restore(exported.newerBackup().get()));
@@ -344,13 +185,13 @@ public final class Exporter implements AutoCloseable {
     /** The plan needs the data too, because a backup's name says whether it is whole. */
     private Outcome toS3(ExportChoice choice) throws IOException {
         Map<String, String> stores = new TreeMap<>();
-        choice.newest().keySet().forEach(etcd -> stores.put(etcd, store(found.get(etcd), etcd)));
-        try (PrivateFolder folder = PrivateFolder.in(temporary())) {
+        choice.newest().keySet().forEach(etcd -> stores.put(etcd, store(etcd)));
+        try (PrivateFolder folder = PrivateFolder.in(copier.here().folder())) {
             Map<String, Exported> ready = new LinkedHashMap<>();
             for (Chosen chosen : choice.newest().values()) {
                 String etcd = chosen.copy().etcd();
                 List<String> taken =
-                        found.containsKey(etcd) ? found.get(etcd).backups() : List.of();
+                        stored.storeOf(etcd).map(BackupStore::backups).orElse(List.of());
                 ready.put(etcd, make(chosen, folder, stores.get(etcd), taken));
             }
             return upload(ready);
@@ -425,22 +266,23 @@ public final class Exporter implements AutoCloseable {
     }
 
     /** A whole backup store may be named, or the state store that it lies in. */
-    private String store(BackupStore own, String etcd) {
+    private String store(String etcd) {
+        Optional<String> own = stored.storeOf(etcd).map(BackupStore::url);
         String named = options.where.replaceFirst("/+$", "");
-        if (own != null && (own.url() + "/").startsWith(named + "/")) {
-            return own.url();
+        if (own.isPresent() && (own.get() + "/").startsWith(named + "/")) {
+            return own.get();
         }
         if (options.mayBeForeign) {
             return named + "/" + etcd;
         }
-        if (own == null) {
+        if (own.isEmpty()) {
             String why = "no cluster spec was found that names the backup store";
             throw ops.refuse(
                     List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
                     ops.commands().same(List.of("--state-store", "s3://BUCKET")));
         }
-        String why = "the cluster's backup store is " + own.url();
-        ops.invocation().replace(options.where, own.url());
+        String why = "the cluster's backup store is " + own.get();
+        ops.invocation().replace(options.where, own.get());
         throw ops.refuse(
                 List.of(Problem.error(ProblemCode.FOREIGN_STORE, named, why)),
                 ops.commands().same(List.of()));
@@ -455,7 +297,7 @@ public final class Exporter implements AutoCloseable {
         int name = url.lastIndexOf('/') + 1;
         String store = url.substring(0, name - 1);
         return ops.commands()
-                .onNodes(cluster.get(), etcd, "restore_backup", url.substring(name), store);
+                .onNodes(stored.cluster(), etcd, "restore_backup", url.substring(name), store);
     }
 
     private String restore(FoundCopy backup) {
@@ -479,15 +321,12 @@ public final class Exporter implements AutoCloseable {
     }
 
     /** The part of the report that says what was written. */
-    public void fillExports(ObjectNode json) {
-        if (options.isExporting()) {
-            ArrayNode all = json.putArray("exports");
-            exports.forEach(exported -> exported.fill(all.addObject()));
-        }
+    public void fill(ArrayNode json) {
+        exports.forEach(exported -> exported.fill(json.addObject()));
     }
 
     /** The same for people. */
-    public List<String> exportLines() {
+    public List<String> lines() {
         return exports.stream().map(exported -> "  " + exported.line()).toList();
     }
 }

@@ -83,7 +83,7 @@ public final class NamedBackups {
         if (starts) {
             BackupStart.run(folder, new EtcdVersion(version), summary, copier.here());
         }
-        RecordSource records = copier.kept().keep(opened, folder);
+        RecordSource records = copier.keep(opened, folder);
         Inspected copy = place.with(summary.database(), records, version, volumes);
         return new Checked(place, Optional.of(copy), summary.keys(), starts, "");
     }

@@ -8,7 +8,6 @@
 //SOURCES ExportOptions.java
 //SOURCES Exporter.java
 //SOURCES FoundCopy.java
-//SOURCES KeptBackups.java
 //SOURCES NamedBackups.java
 //SOURCES Omission.java
 //SOURCES StoreWriter.java

@@ -22,6 +22,7 @@ import scripts.export.Exporter;
 import scripts.export.NamedBackups;
 import scripts.export.Unserved;
 
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
@@ -34,37 +35,39 @@ import java.util.stream.Stream;
 public final class Findings {
     private final Context ops;
     private final StartOptions start;
-    private final Exporter exporter;
+    private final boolean isExporting;
     private final Volumes volumes;
     private final NamedBackups backups = new NamedBackups();
     private List<Judged> etcds = List.of();
     private CopyList copies = new CopyList(List.of());
     private Optional<Unserved> lostObjects = Optional.empty();
+    private Optional<Exporter> exports = Optional.empty();
 
-    public Findings(Context ops, StartOptions start, Exporter exporter, Volumes volumes) {
+    public Findings(Context ops, StartOptions start, boolean isExporting, Volumes volumes) {
         this.ops = ops;
         this.start = start;
-        this.exporter = exporter;
+        this.isExporting = isExporting;
         this.volumes = volumes;
     }
 
-    /** Reports the problems of the volumes, and returns the result for each etcd cluster. */
-    public List<Judged> addVolumes(List<Inspected> read) {
-        etcds = Judged.of(read);
+    public void addVolumes(List<Inspected> read, List<Judged> results) {
+        etcds = results;
         InspectionReport.problems(etcds).forEach(ops.report()::add);
         ops.report().count("snapshots", read.size());
         ops.report().count("blocks_read", read.stream().mapToInt(Inspected::blocks).sum());
-        return etcds;
     }
 
     public NamedBackups backups() {
         return backups;
     }
 
-    /** Returns all copies, the newest first. */
-    public CopyList addCopies(List<Inspected> named, List<Inspected> stored) {
-        copies = new CopyList(Stream.concat(named.stream(), stored.stream()).toList());
-        return copies;
+    public void addCopies(CopyList all) {
+        copies = all;
+    }
+
+    /** Call it before the export, so that a run that fails still lists what it has written. */
+    public void addExportsOf(Exporter exporter) {
+        exports = Optional.of(exporter);
     }
 
     public void addLostObjects(Unserved lost) {
@@ -84,7 +87,10 @@ public final class Findings {
         copies.fill(json);
         lostObjects.ifPresent(lost -> lost.fill(json));
         start.fill(json);
-        exporter.fillExports(json);
+        if (isExporting) {
+            ArrayNode written = json.putArray("exports");
+            exports.ifPresent(exporter -> exporter.fill(written));
+        }
     }
 
     /**
@@ -119,7 +125,7 @@ public final class Findings {
         out.println();
         copies.lines().forEach(out::println);
         start.lines().forEach(out::println);
-        exporter.exportLines().forEach(out::println);
+        exports.ifPresent(exporter -> exporter.lines().forEach(out::println));
     }
 
     public String page(Report finished) {

@@ -19,15 +19,20 @@ public record Request(
         boolean isDeep,
         int budget) {
 
-    static boolean isBackup(String name) {
+    public static boolean isBackup(String name) {
         return BackupStore.time(name).isPresent();
     }
 
-    Optional<String> s3Backup() {
+    public Optional<String> s3Backup() {
         return set.filter(Request::isBackup);
     }
 
-    boolean isOfFiles() {
+    /** The files that are backups, and not volume images. */
+    public List<Path> backupFiles() {
+        return files.stream().filter(ImageFiles::isBackup).toList();
+    }
+
+    public boolean isOfFiles() {
         return !files.isEmpty();
     }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Finds snapshots in EC2. It keeps those that --etcd selects, and refuses an unknown name. */
-record SnapshotFinder(Context ops) {
+public record SnapshotFinder(Context ops) {
     private static final Comparator<Snapshot> BY_MEMBER =
             Comparator.comparing((Snapshot each) -> SnapshotRecord.of(each).member().orElse(""))
                     .thenComparing(Snapshot::id);
@@ -38,7 +38,7 @@ record SnapshotFinder(Context ops) {
         return found;
     }
 
-    List<Snapshot> ofSet(String typed) {
+    public List<Snapshot> ofSet(String typed) {
         String cluster = ops.namedCluster();
         Ec2Queries queries = ops.session().queries();
         List<Snapshot> found = queries.snapshotsOfSet(typed, cluster);
@@ -76,7 +76,7 @@ record SnapshotFinder(Context ops) {
     }
 
     /** The name in the tags, whose capitals can differ from what was typed. */
-    static String nameOf(List<Snapshot> set) {
+    public static String nameOf(List<Snapshot> set) {
         return SnapshotRecord.of(set.get(0)).set().orElseThrow();
     }
 

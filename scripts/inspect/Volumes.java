@@ -67,7 +67,7 @@ public final class Volumes implements Workplace.ImageSource {
         return read(snapshots);
     }
 
-    List<Inspected> read(List<Snapshot> found) {
+    public List<Inspected> read(List<Snapshot> found) {
         return read(found, request.isDeep(), request.budget());
     }
 

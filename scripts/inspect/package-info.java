@@ -1,7 +1,6 @@
 //SOURCES Findings.java
 //SOURCES ImageFiles.java
 //SOURCES ImageForm.java
-//SOURCES LocalReads.java
 //SOURCES Logs.java
 //SOURCES Outcomes.java
 //SOURCES Request.java
