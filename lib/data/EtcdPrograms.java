@@ -50,10 +50,6 @@ public final class EtcdPrograms {
         return nearest;
     }
 
-    public boolean have(EtcdVersion version) {
-        return all().stream().anyMatch(program -> program.minor().equals(version.minor()));
-    }
-
     private List<EtcdProgram> all() {
         if (found == null) {
             found = named.isEmpty() ? EtcdProgram.on(path) : EtcdProgram.in(named);
@@ -101,7 +97,7 @@ public final class EtcdPrograms {
     /** The option that names the etcds which read data. */
     public static final class EtcdOptions {
         @Option(
-                names = {"--etcd-program", "--replay-with"},
+                names = "--etcd-program",
                 paramLabel = "FILE",
                 description =
                         "etcd binary that reads the data; repeat for each minor version (default:"
