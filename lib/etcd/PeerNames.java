@@ -1,5 +1,7 @@
 package etcd;
 
+import process.Daemon;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,9 +67,7 @@ public final class PeerNames implements Closeable {
     }
 
     private static void begin(Runnable work) {
-        Thread thread = new Thread(work, "peers");
-        thread.setDaemon(true);
-        thread.start();
+        Daemon.of("peers", work).start();
     }
 
     private void listen() {

@@ -23,11 +23,6 @@ import cluster.Position;
 public record Inspected(String resource, Optional<String> taggedEtcd, Optional<String> taggedMember, Member data,
                         List<Copy> copies, boolean isDeep, int blocks) {
 
-    public Inspected(String resource, Optional<String> taggedEtcd, Optional<String> taggedMember, Member data, boolean isDeep,
-                     int blocks) {
-        this(resource, taggedEtcd, taggedMember, data, List.of(), isDeep, blocks);
-    }
-
     /** What a member is called: etcd-a of main, etcd-events-a of events (etcd-manager, pkg/volumes/aws/volumes.go). */
     private static final Pattern NAME = Pattern.compile("etcd-(?:(events|cilium|leases)-)?(.+)");
 

@@ -87,11 +87,6 @@ public record Member(
         return peers.stream().filter(peer -> peer.id().equals(id)).findFirst();
     }
 
-    /** Such as 3.5; empty where nobody wrote the version down. */
-    public String minor() {
-        return new EtcdVersion(version).minor();
-    }
-
     /** The same with other findings. */
     Member with(List<Finding> others) {
         return new Member(id, cluster, name, peers, term, commit, lastTerm, lastIndex, snapshot, revision, version, token,

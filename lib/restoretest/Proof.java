@@ -128,7 +128,7 @@ public record Proof(
                     members.subList(0, etcd.order().quorum()).stream()
                             .map(member -> member.of.label())
                             .collect(Collectors.joining(" and "));
-            String lost = atRisk == 1 ? "1 WAL entry" : atRisk + " WAL entries";
+            String lost = Plural.of(atRisk, "WAL entry");
             said.add(first + " started first; another order could lose " + lost);
         }
         said.add("up after " + seconds(all.after) + ", " + seconds(took) + " in total");

@@ -6,11 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,14 +49,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     private static final Comparator<String> OLDEST_FIRST =
             Comparator.comparing((String name) -> time(name).orElse(Instant.MIN)).thenComparing(Comparator.naturalOrder());
 
-    /**
-     * @param sizes the size of every object below the URL, by the rest of its key
-     * @param text  reads an object by the same name
-     */
-    public static BackupStore of(String etcd, String url, Map<String, Long> sizes, UnaryOperator<String> text) {
-        return ofFiles(etcd, url, new StoreReader.Listing(sizes, Set.of()), text.andThen(ControlFile::parse));
-    }
-
+    /** @param files reads an object by its name in the listing */
     static BackupStore ofFiles(String etcd, String url, StoreReader.Listing listing, Function<String, ControlFile> files) {
         Map<String, Long> sizes = listing.sizes();
         Map<String, BackupFiles> backups = new TreeMap<>();

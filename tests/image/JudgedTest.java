@@ -36,11 +36,11 @@ class JudgedTest {
         Optional<String> tagged = text.contains("=") ? Optional.of(text.substring(text.indexOf('=') + 1)) : Optional.empty();
         String id = parts[0];
         if (text.contains("!unreadable")) {
-            return new Inspected(text, tagged.map(t -> "main"), tagged, Member.unread(""), false, 0);
+            return new Inspected(text, tagged.map(t -> "main"), tagged, Member.unread(""), List.of(), false, 0);
         }
         long last = Long.parseLong(parts[1]);
         return new Inspected(text, tagged.map(t -> "main"), tagged, new Member(id, id.equals(id.toLowerCase()) ? "1" : "2",
-                "etcd-" + id, peers, 2, last, 2, last, 0, last, "3.5.0", "", false, 1, 0, findings), false, 0);
+                "etcd-" + id, peers, 2, last, 2, last, 0, last, "3.5.0", "", false, 1, 0, findings), List.of(), false, 0);
     }
 
     @Test

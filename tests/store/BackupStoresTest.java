@@ -10,6 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
@@ -253,7 +254,7 @@ class BackupStoresTest {
             {}                                                   | 0 | ''
             """)
     void a_spec_is_read(String json, int members, String version) {
-        BackupStore store = BackupStore.of("main", "s3://b", Map.of("control/etcd-cluster-spec", 1L), name -> json);
+        BackupStore store = storeWith(Map.of("control/etcd-cluster-spec", 1L), json);
         assertEquals(members + " " + version, store.members() + " " + store.version());
     }
 
@@ -261,7 +262,7 @@ class BackupStoresTest {
     void a_backup_counts_once_its_description_is_written() {
         Map<String, Long> sizes = new TreeMap<>(Map.of("2026-11-21T10:00:00Z-000001/_etcd_backup.meta", 9L,
                 "2026-11-21T10:00:00Z-000001/etcd.backup.gz", 9L, "2026-11-21T10:15:00Z-000002/etcd.backup.gz", 9L));
-        assertEquals(List.of("2026-11-21T10:00:00Z-000001"), BackupStore.of("main", "s3://b", sizes, name -> "").backups());
+        assertEquals(List.of("2026-11-21T10:00:00Z-000001"), storeWith(sizes, "").backups());
     }
 
     /** etcd-manager leaves backups with other names alone, and people keep such ones. */
@@ -272,7 +273,7 @@ class BackupStoresTest {
         for (String name : List.of("before-the-upgrade", "2026-11-21T10:00:00Z-000001", kept)) {
             sizes.put(name + "/_etcd_backup.meta", 9L);
         }
-        BackupStore store = BackupStore.of("main", "s3://b", sizes, name -> "");
+        BackupStore store = storeWith(sizes, "");
         assertEquals(Optional.of(kept), store.newest());
         assertEquals(Optional.of(Instant.parse("2026-11-21T10:15:00Z")), store.newestAt());
     }
@@ -331,5 +332,9 @@ class BackupStoresTest {
                     name: x
                 """).members());
         assertEquals(Map.of(), spec("spec:").members());
+    }
+
+    private static BackupStore storeWith(Map<String, Long> sizes, String controlFile) {
+        return BackupStore.ofFiles("main", "s3://b", new StoreReader.Listing(sizes, Set.of()), name -> ControlFile.parse(controlFile));
     }
 }
