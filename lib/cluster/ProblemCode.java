@@ -186,7 +186,7 @@ public enum ProblemCode implements ReportCode {
     MEMBERS_MIXED("the snapshots mix etcd clusters, repeat a member, or contradict their member tags",
             "inspect one etcd cluster at a time, one snapshot per member"),
     EXPORT_BEHIND("the backup lacks entries from the member's WAL",
-            "replay them with an etcd binary of the same minor version: --replay-with FILE"),
+            "replay them with an etcd binary of the same minor version: --etcd-program FILE"),
     RESTORE_REPLACES_DATA("the printed restore of an exported backup replaces the whole etcd cluster, and loses every later write",
             "to get back single objects, follow runbooks/restore-objects.md"),
     BACKUP_NEWER("etcd-manager's latest backup is ahead of every volume",

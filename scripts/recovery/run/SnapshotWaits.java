@@ -3,6 +3,8 @@ package scripts.recovery.run;
 import cluster.Snapshot;
 import cluster.VolumeHealth;
 
+import command.Context;
+
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Halt;
 
@@ -15,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Waits for snapshots while they make progress. AWS does not say that each one completes. */
-record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
+record SnapshotWaits(Context ops, Watch seen, Progress progress) {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final Duration PATIENCE_FOR_FAILED_DEVICE = Duration.ofMinutes(3);
     private static final Duration PATIENCE_WHILE_API_IS_UP = Duration.ofMinutes(30);
@@ -62,7 +64,7 @@ record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
                         List.of("recover", "--cluster", seen.now().cluster(), "--to", copy));
         seen.now().toStop().forEach(node -> words.addAll(List.of("--stop-node", node.id())));
         progress.detail("To go on now and LOSE any later writes, press Ctrl-C and plan this:");
-        progress.detail(tools.commandLine().apply(words));
+        progress.detail(ops.commands().withStore(words));
     }
 
     /**
@@ -102,7 +104,7 @@ record SnapshotWaits(Wiring tools, Watch seen, Progress progress) {
     }
 
     private List<Snapshot> pendingOf(List<String> ids) {
-        return tools.ec2().snapshots(ids).stream().filter(Snapshot::isPending).toList();
+        return ops.session().queries().snapshots(ids).stream().filter(Snapshot::isPending).toList();
     }
 
     private static int workLeft(List<Snapshot> pending) {

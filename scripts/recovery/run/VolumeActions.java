@@ -7,6 +7,8 @@ import cluster.PlannedChange;
 import cluster.Problem;
 import cluster.ProblemCode;
 
+import command.Context;
+
 import image.ClusterIdentity;
 
 import report.ChangeSection.Change;
@@ -50,13 +52,16 @@ public final class VolumeActions {
     /** Runs another command of etcd-ops in this process. */
     public interface Commands {
         Report run(
+                Context ops,
                 Command command,
                 List<String> arguments,
                 Optional<String> stateStore,
                 PrintStream progress);
     }
 
-    private final Wiring tools;
+    private final Context ops;
+    private final Commands commands;
+    private final Optional<Integer> initRate;
     private final Watch seen;
     private final Journal journal;
     private final Evidence evidence;
@@ -64,8 +69,17 @@ public final class VolumeActions {
     private final List<Change> changes = new CopyOnWriteArrayList<>();
     private final AtomicInteger runs = new AtomicInteger();
 
-    VolumeActions(Wiring tools, Watch seen, Journal journal, Evidence evidence, Progress progress) {
-        this.tools = tools;
+    VolumeActions(
+            Context ops,
+            Commands commands,
+            Optional<Integer> initRate,
+            Watch seen,
+            Journal journal,
+            Evidence evidence,
+            Progress progress) {
+        this.ops = ops;
+        this.commands = commands;
+        this.initRate = initRate;
         this.seen = seen;
         this.journal = journal;
         this.evidence = evidence;
@@ -148,13 +162,13 @@ public final class VolumeActions {
     }
 
     SnapshotWaits waits() {
-        return new SnapshotWaits(tools, seen, progress);
+        return new SnapshotWaits(ops, seen, progress);
     }
 
     void awaitReads(String set) throws Halt {
         String cluster = seen.now().cluster();
         Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
-        waits().awaitSurvivors(tools.ec2().snapshotsOfSet(set, cluster, volumes));
+        waits().awaitSurvivors(ops.session().queries().snapshotsOfSet(set, cluster, volumes));
     }
 
     /** Returns the name of the new snapshot set, if it is restorable. */
@@ -184,7 +198,7 @@ public final class VolumeActions {
     private List<String> options(Proposal proposal) {
         List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
         if (proposal.kind() == Proposal.Kind.RESTORE) {
-            tools.initRate().ifPresent(rate -> options.add("--init-rate=" + rate));
+            initRate.ifPresent(rate -> options.add("--init-rate=" + rate));
         }
         return options;
     }
@@ -264,7 +278,7 @@ public final class VolumeActions {
         PrintStream stderr =
                 new PrintStream(new Lines(progress::detail), true, StandardCharsets.UTF_8);
         Report report =
-                tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
+                commands.run(ops, step.command(), arguments, seen.now().stateStore(), stderr);
         changes.addAll(report.changes().all());
         return report;
     }

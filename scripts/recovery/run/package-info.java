@@ -30,7 +30,6 @@
 //SOURCES VolumeActions.java
 //SOURCES VolumeSupply.java
 //SOURCES Watch.java
-//SOURCES Wiring.java
 
 /** Checks, confirms and locks, then takes the first step of the plan until none is left. */
 package scripts.recovery.run;
