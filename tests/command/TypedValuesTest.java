@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import output.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 

@@ -5,6 +5,8 @@ import aws.Connection;
 import cluster.Clusters;
 import cluster.PlannedChange;
 
+import command.Context;
+
 import image.ClusterIdentity;
 
 import output.ChangeSection.Change;
@@ -53,13 +55,16 @@ public final class VolumeActions {
     /** Runs another command of etcd-ops in this process. */
     public interface Commands {
         EtcdReport run(
+                Context ops,
                 Command command,
                 List<String> arguments,
                 Optional<String> stateStore,
                 PrintStream progress);
     }
 
-    private final Wiring tools;
+    private final Context ops;
+    private final Commands commands;
+    private final Optional<Integer> initRate;
     private final Watch seen;
     private final Journal journal;
     private final Evidence evidence;
@@ -67,8 +72,17 @@ public final class VolumeActions {
     private final List<Change> changes = new CopyOnWriteArrayList<>();
     private final AtomicInteger runs = new AtomicInteger();
 
-    VolumeActions(Wiring tools, Watch seen, Journal journal, Evidence evidence, Progress progress) {
-        this.tools = tools;
+    VolumeActions(
+            Context ops,
+            Commands commands,
+            Optional<Integer> initRate,
+            Watch seen,
+            Journal journal,
+            Evidence evidence,
+            Progress progress) {
+        this.ops = ops;
+        this.commands = commands;
+        this.initRate = initRate;
         this.seen = seen;
         this.journal = journal;
         this.evidence = evidence;
@@ -151,13 +165,13 @@ public final class VolumeActions {
     }
 
     SnapshotWaits waits() {
-        return new SnapshotWaits(tools, seen, progress);
+        return new SnapshotWaits(ops, seen, progress);
     }
 
     void awaitReads(String set) throws Halt {
         String cluster = seen.now().cluster();
         Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
-        waits().awaitSurvivors(tools.ec2().snapshotsOfSet(set, cluster, volumes));
+        waits().awaitSurvivors(ops.session().queries().snapshotsOfSet(set, cluster, volumes));
     }
 
     /** Returns the name of the new snapshot set, if it is restorable. */
@@ -187,7 +201,7 @@ public final class VolumeActions {
     private List<String> options(Proposal proposal) {
         List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
         if (proposal.kind() == Proposal.Kind.RESTORE) {
-            tools.initRate().ifPresent(rate -> options.add("--init-rate=" + rate));
+            initRate.ifPresent(rate -> options.add("--init-rate=" + rate));
         }
         return options;
     }
@@ -267,7 +281,7 @@ public final class VolumeActions {
         PrintStream stderr =
                 new PrintStream(new Lines(progress::detail), true, StandardCharsets.UTF_8);
         EtcdReport report =
-                tools.commands().run(step.command(), arguments, seen.now().stateStore(), stderr);
+                commands.run(ops, step.command(), arguments, seen.now().stateStore(), stderr);
         changes.addAll(report.changes().all());
         return report;
     }
