@@ -140,12 +140,12 @@ public record Inventory(String etcd, Observation now) {
 
     List<Item> trashcans() {
         List<Item> items = new ArrayList<>();
-        for (Trashed data : Trashed.of(etcd, now)) {
-            for (MemberDisk disk : now.disks(etcd, data::isOn)) {
+        for (Trashed data : now.trashed(etcd)) {
+            for (MemberDisk disk : now.disks(etcd, each -> each.has(data))) {
                 items.add(
                         new Item(
                                 Item.Type.TRASHCAN,
-                                data.nameOn(disk),
+                                disk.nameOf(data),
                                 disk.member(),
                                 disk.volumeId(),
                                 data.movedAt()));

@@ -74,7 +74,8 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
             return false;
         }
         boolean hasServed =
-                now.serves(etcd) || history.steps().isEmpty() && given.hasServedSince(etcd, now);
+                now.serves(etcd)
+                        || history.steps().isEmpty() && now.hasServedSinceConfirmation(etcd);
         // A member that returns can give the old data a quorum again.
         List<String> absent = switchover.map(staged -> staged.data().absent()).orElse(List.of());
         List<MemberDisk> present = new ArrayList<>(now.placement(etcd).present());
@@ -82,7 +83,7 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
         boolean hasReturned = !Collections.disjoint(absent, MemberDisk.names(present));
         boolean hasSource =
                 restore.origin() != Rebuild.Origin.MEMBER_FILES
-                        || restore.sourceDisk(now).isPresent();
+                        || now.sourceOf(restore).isPresent();
         boolean isStillBest = hasSource && !hasServed && !hasReturned;
         return restore.isTo(target) || isStillBest && !restore.isGoBack();
     }

@@ -46,6 +46,26 @@ public record Choice(
                 false);
     }
 
+    static Choice withoutCopy(Ranking ranking) {
+        String name = ranking.etcd();
+        Choice none = onVolumes(name).after(new Selection(ranking, Optional.empty()));
+        if (!ranking.choices().isEmpty()) {
+            return none.refused(
+                    ProblemCode.HISTORIES_DIFFER,
+                    "No copy of "
+                            + name
+                            + " is known to have all writes, or to have been written last. Choose one with --to.");
+        }
+        List<String> flaws =
+                ranking.copies().stream()
+                        .map(copy -> "The " + copy.description() + " is unusable. " + copy.flaw())
+                        .limit(3)
+                        .toList();
+        return flaws.isEmpty()
+                ? none
+                : none.refused(ProblemCode.CHECK_FAILED, String.join(" ", flaws));
+    }
+
     Choice after(Selection compared) {
         return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal, hasSet);
     }

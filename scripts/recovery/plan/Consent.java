@@ -142,7 +142,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return rebuild.replacesDatabase()
                 && !rebuild.discarded().isEmpty()
                 && Switchover.of(etcd, now()).filter(Switchover::isDecided).isEmpty()
-                && (now().serves(etcd) || given().hasServedSince(etcd, now()));
+                && (now().serves(etcd) || now().hasServedSinceConfirmation(etcd));
     }
 
     /** What the plan gives up or stops, and nobody has confirmed. */
@@ -167,26 +167,13 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return plan.copies().givenUp().stream().filter(copy -> !isConfirmed(copy));
     }
 
-    /** The keys of the copies that confirmed plans have named. */
-    static Set<String> confirmedKeys(Observation now) {
-        return now.record().confirmation().risks();
-    }
-
     static boolean isRecorded(ListedCopy copy, Observation now) {
-        return !Collections.disjoint(copy.keys(), confirmedKeys(now));
-    }
-
-    /** Whether a confirmed plan has named the older copies of the cluster that serves now. */
-    static boolean keepsNewCluster(Observation now) {
-        String key = ListedCopy.keyOf(Problem.warning(ProblemCode.CLUSTER_RESET, Reset.ETCD, ""));
-        Instant confirmed = Instant.ofEpochMilli(now.record().confirmation().at());
-        return confirmedKeys(now).contains(key)
-                && now.oldestDataDirectory(Reset.ETCD).filter(confirmed::isBefore).isEmpty();
+        return !Collections.disjoint(copy.keys(), now.record().confirmation().risks());
     }
 
     private boolean isConfirmed(ListedCopy copy) {
         if (copy.message().is(ProblemCode.BACKUP_NEWER)
-                && given().hasLaterBackup(copy.etcd(), now())) {
+                && now().hasBackupSinceConfirmation(copy.etcd())) {
             return false;
         }
         // Earlier releases recorded an unread copy only if they were about to stop or retire it.

@@ -10,7 +10,6 @@ import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Identity;
-import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
@@ -104,23 +103,5 @@ public final class Expectations {
         ListedCopy.Standing standing =
                 isQuorumReplaced ? ListedCopy.Standing.INCLUDED : ListedCopy.Standing.AHEAD;
         return Optional.of(ListedCopy.of(etcd, data.name(), standing, warning));
-    }
-
-    /**
-     * Whether members that start now could elect a leader without the best copy's writes. Raft
-     * prevents that only while no member has lost its data.
-     */
-    public static boolean mayElectStaleData(String etcd, RecoveryPlan plan) {
-        boolean hasDamagedMember =
-                plan.now().disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
-        boolean mayBeBehind =
-                plan.strategy()
-                        .selection(etcd)
-                        .map(Selection::maySurvivorsBeBehind)
-                        .orElse(!plan.failedVolumes().isEmpty());
-        return !plan.now().serves(etcd)
-                && (hasDamagedMember
-                        || mayBeBehind
-                        || plan.has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
     }
 }

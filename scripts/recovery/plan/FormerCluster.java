@@ -84,7 +84,7 @@ record FormerCluster(
 
         Map<DataCopy, MemberDisk> unopened = new LinkedHashMap<>();
         for (MemberDisk disk : now.disks(etcd)) {
-            if (trashed.isOn(disk) && continuedUntil().isEmpty()) {
+            if (disk.has(trashed) && continuedUntil().isEmpty()) {
                 unopened.put(fromWal(disk), disk);
             }
         }
@@ -116,7 +116,7 @@ record FormerCluster(
 
     private DataCopy fromWal(MemberDisk disk) throws Halt {
         Optional<Log> wal = sources.readings().wal(etcd, disk, trashed.token());
-        String name = trashed.nameOn(disk);
+        String name = disk.nameOf(trashed);
         return new DataCopy(
                 DataCopy.Kind.TRASHCAN,
                 disk.member(),
@@ -166,7 +166,7 @@ record FormerCluster(
         while (true) {
             Ranking ranking = ranking(refused);
             if (ranking.best().isEmpty()) {
-                return Methods.withoutCopy(ranking);
+                return Choice.withoutCopy(ranking);
             }
             Rebuild restore = restoring(ranking.best().get());
             try {

@@ -3,8 +3,13 @@ package scripts.recovery.plan;
 import cluster.EtcdCluster;
 import cluster.Problem;
 import cluster.ProblemCode;
+import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
+import scripts.recovery.audit.Inventory;
+import scripts.recovery.audit.Item;
+import scripts.recovery.audit.UnreadVolumes;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
@@ -17,7 +22,11 @@ import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint.DataLoss;
+import sets.SetProof;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -126,20 +135,89 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
                 Optional.ofNullable(now.facts().snapshots().get(name))
                         .flatMap(each -> SnapshotRecord.of(each).set())
                         .isPresent();
-        Optional<Rebuild.Data> snapshot =
-                isOurs ? Optional.empty() : sources.inSet(name, etcd, now);
+        Optional<Rebuild.Data> snapshot = isOurs ? Optional.empty() : inSet(name, etcd);
         if (snapshot.isEmpty()) {
-            snapshot = sources.snapshot(name, etcd, now);
+            snapshot = snapshot(name, etcd);
         }
         Origin origin = snapshot.isPresent() ? Origin.SNAPSHOT_SET : Origin.S3_BACKUP;
         return snapshot.or(() -> RebuildSources.backup(etcd, name, now))
                 .map(data -> Methods.restoring(etcd, origin, data, used));
     }
 
+    /** The snapshot with the newest WAL, if a snapshot set of this name has the etcd cluster. */
+    private Optional<Rebuild.Data> inSet(String name, String etcd) throws Halt {
+        Optional<SnapshotSet> set =
+                SnapshotSets.withOtherTools(now.cluster(), now.facts(), Optional.of(name)).stream()
+                        .filter(each -> each.set().equals(name) && each.etcd().equals(etcd))
+                        .filter(each -> !each.snapshots().isEmpty())
+                        .findFirst();
+        if (set.isEmpty()) {
+            return Optional.empty();
+        }
+        String what = etcd + " in snapshot set " + name;
+        for (Snapshot snapshot : set.get().snapshots()) {
+            if (snapshot.isPending()) {
+                throw new Halt(
+                        ProblemCode.CHECK_FAILED,
+                        "The snapshots of " + what + " have not completed yet.");
+            }
+        }
+        SetProof proof = sources.readings().proof(set.get());
+        if (!proof.isRead()) {
+            throw new Halt(
+                    ProblemCode.CHECK_FAILED,
+                    "The snapshots of "
+                            + what
+                            + " could not be read. "
+                            + UnreadVolumes.PERMISSIONS);
+        }
+        Halt unusable =
+                new Halt(ProblemCode.CHECK_FAILED, "No snapshot of " + what + " is restorable.");
+        if (set.get().isMarked()) {
+            throw unusable;
+        }
+        if (proof.newestFirst().isEmpty()) {
+            List<String> ids = set.get().snapshots().stream().map(Snapshot::id).toList();
+            return Optional.of(rolledForward(name, ids, etcd).orElseThrow(() -> unusable));
+        }
+        Snapshot newest = now.facts().snapshots().get(proof.newestFirst().get(0));
+        return Optional.of(DataCopy.dataOf(name, newest, now.facts()));
+    }
+
+    /** A snapshot of one of the members, by its id. */
+    private Optional<Rebuild.Data> snapshot(String id, String etcd) throws Halt {
+        if (new Inventory(etcd, now).snapshots().stream().noneMatch(it -> it.name().equals(id))) {
+            return Optional.empty();
+        }
+        Rebuild.Data whole = DataCopy.dataOf(id, now.facts().snapshots().get(id), now.facts());
+        return Optional.of(rolledForward(id, List.of(id), etcd).orElse(whole));
+    }
+
+    /** The most that can be saved from those of these snapshots whose files are damaged. */
+    private Optional<Rebuild.Data> rolledForward(String name, List<String> ids, String etcd)
+            throws Halt {
+        Inventory inventory = new Inventory(etcd, now);
+        CopyReader reader = new CopyReader(sources, now, etcd);
+        List<DataCopy> saved = new ArrayList<>();
+        for (Item item : inventory.snapshots()) {
+            if (ids.contains(item.name())
+                    && CopyReader.isTorn(
+                            reader.snapshot(item.member(), inventory.snapshot(item)))) {
+                StoredCopies earlier = new StoredCopies(sources, now, etcd, item.time());
+                saved.add(reader.read(item, earlier.restorable()));
+            }
+        }
+        return saved.stream()
+                .filter(DataCopy::isRead)
+                .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
+                .map(DataCopy::data)
+                .map(data -> new Rebuild.Data(name, data.at(), data.location(), data.salvage()));
+    }
+
     private Optional<Rebuild> fromTrashcan(String etcd, MemberDisk member, String name)
             throws Halt, UnusableCopy {
-        for (Trashed trashed : Trashed.of(etcd, now)) {
-            if (trashed.isOn(member) && trashed.nameOn(member).equals(name)) {
+        for (Trashed trashed : now.trashed(etcd)) {
+            if (member.has(trashed) && member.nameOf(trashed).equals(name)) {
                 FormerCluster former = new FormerCluster(sources, now, etcd, trashed);
                 return Optional.of(former.restoring(former.salvage(member)));
             }

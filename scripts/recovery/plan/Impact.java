@@ -35,7 +35,7 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
                             .map(Node::id)
                             .toList();
             case TO_RESTORE_VOLUME ->
-                    RebuildVolumes.of(etcd, plan).mustDetach() ? now().nodeIds() : List.of();
+                    plan.volumesOf(etcd).mustDetach() ? now().nodeIds() : List.of();
             case REPLACED ->
                     MemberDisk.nodeIds(
                             now().disks(
@@ -92,7 +92,7 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
     public boolean startsDataBeforeItsBump() {
         if (step.action().stops == Action.Stops.TO_RESTORE_VOLUME) {
             return step.etcds().stream()
-                    .anyMatch(etcd -> RebuildVolumes.of(etcd, plan).restoresOnlyMember());
+                    .anyMatch(etcd -> plan.volumesOf(etcd).restoresOnlyMember());
         }
         return step.onVolumes().isPresent() && plan.bumps().stream().anyMatch(step::formsQuorum);
     }

@@ -103,7 +103,7 @@ final class Methods {
 
     /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
     Choice continuing(Rebuild rejoin) throws Halt {
-        if (rejoin.origin() != Origin.SURVIVORS || rejoin.hasNewMember(now)) {
+        if (rejoin.origin() != Origin.SURVIVORS || Survivors.haveNewMember(rejoin, now)) {
             return Choice.of(rejoin);
         }
         Choice afresh = fromBestCopy(Optional.empty());
@@ -167,7 +167,7 @@ final class Methods {
                 return blind.get();
             }
             if (best.isEmpty()) {
-                return withoutCopy(ranking);
+                return Choice.withoutCopy(ranking);
             }
             Selection selection = new Selection(ranking, best);
             if (set.isPresent() && isRestoredWith(set.get(), selection)) {
@@ -263,26 +263,6 @@ final class Methods {
                 .map(copy ->
                         Choice.of(aroundSnapshot(copy))
                                 .after(new Selection(ranking, Optional.of(copy))));
-    }
-
-    static Choice withoutCopy(Ranking ranking) {
-        String name = ranking.etcd();
-        Choice none = Choice.onVolumes(name).after(new Selection(ranking, Optional.empty()));
-        if (!ranking.choices().isEmpty()) {
-            return none.refused(
-                    ProblemCode.HISTORIES_DIFFER,
-                    "No copy of "
-                            + name
-                            + " is known to have all writes, or to have been written last. Choose one with --to.");
-        }
-        List<String> flaws =
-                ranking.copies().stream()
-                        .map(copy -> "The " + copy.description() + " is unusable. " + copy.flaw())
-                        .limit(3)
-                        .toList();
-        return flaws.isEmpty()
-                ? none
-                : none.refused(ProblemCode.CHECK_FAILED, String.join(" ", flaws));
     }
 
     /**

@@ -16,7 +16,6 @@ import scripts.recovery.state.Identity;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
 import java.time.Duration;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  * recreated. A copy is read only if its time does not place it.
  */
 record OlderCopies(RebuildSources sources, Observation now) {
-    private static final String ETCD = Reset.ETCD;
+    private static final String ETCD = ClusterIdentity.ETCD;
 
     /** A new cluster has a backup, and can have snapshots, before an API server has used it. */
     private static final Duration FIRST_START = Duration.ofHours(1);
@@ -114,7 +113,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
         boolean isPlaced =
                 namespace.isPresent()
                         && directory.equals(Optional.of(born))
-                        && Trashed.of(ETCD, now).isEmpty();
+                        && now.trashed(ETCD).isEmpty();
         List<Rebuild.Data> found = new ArrayList<>();
         for (List<Rebuild.Data> listing : List.of(backupsBefore(born), snapshotsBefore(born))) {
             for (Rebuild.Data copy : listing) {

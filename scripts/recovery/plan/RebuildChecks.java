@@ -15,7 +15,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.Machine;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
@@ -36,14 +35,13 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     public Check of(List<Rebuild> rebuilds) {
         List<String> failures = new ArrayList<>();
         for (Rebuild rebuild : rebuilds) {
-            EtcdCluster etcd = now.etcd(rebuild.etcd());
             for (Proposal volume :
                     new RebuildVolumes(rebuild.etcd(), Optional.of(rebuild), now).proposals()) {
                 volume.refusals().stream().map(Problem::summary).forEach(failures::add);
             }
             try {
                 if (!now.nodes().isEmpty()) {
-                    MemberUrls.of(etcd, now);
+                    now.urls(rebuild.etcd());
                 }
                 if (SwitchSteps.mustBeStaged(rebuild, now)) {
                     checkBackup(rebuild);
@@ -51,7 +49,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 if (rebuild.rejoins()) {
                     failures.addAll(lackingCurl());
                 }
-                if (!rebuild.toSetAside(now).isEmpty() && !rebuild.replacesDatabase()) {
+                if (!Survivors.toSetAside(rebuild, now).isEmpty() && !rebuild.replacesDatabase()) {
                     // The damaged data stays.
                     checkSpace(rebuild.etcd(), now.databaseBytes(rebuild.etcd()), now);
                 }
@@ -95,7 +93,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
             String name = etcd.etcd();
             now.versions(name).whyNoMemberIsAdded().ifPresent(failures::add);
             try {
-                MemberUrls.of(etcd, now);
+                now.urls(name);
                 checkPrograms(name, now.versions(name).current());
                 checkSpace(name, 2 * now.databaseBytes(name), now);
             } catch (Halt | UnusableCopy failed) {
@@ -148,7 +146,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     /** A restore needs twice the database: the received file, and the restored copy. */
     public static void checkSpace(String etcd, long bytes, Observation now) throws Halt {
         long needed = bytes + RESERVE;
-        for (MemberDisk disk : MemberDisk.of(now.etcd(etcd), now)) {
+        for (MemberDisk disk : now.disks(etcd)) {
             Optional<Long> free = disk.usableBytes();
             if (free.isPresent() && free.get() < needed) {
                 throw new Halt(

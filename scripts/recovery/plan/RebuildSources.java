@@ -8,10 +8,8 @@ import image.Inspected;
 import image.Member;
 
 import scripts.recovery.audit.Inventory;
-import scripts.recovery.audit.Item;
 import scripts.recovery.audit.Knowledge;
 import scripts.recovery.audit.ListedCopy;
-import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -21,13 +19,8 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
 import scripts.recovery.state.UnusableCopy;
 
-import sets.SetProof;
-import sets.SnapshotSet;
-import sets.SnapshotSets;
-
 import store.BackupStore;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,7 +39,7 @@ public record RebuildSources(Readings readings) {
                 signs,
                 readings.failures(),
                 readings.areSnapshotsRefused(),
-                Consent.confirmedKeys(now));
+                now.record().confirmation().risks());
     }
 
     /** The URL of a backup, or of its kept copy if etcd-manager has deleted it. */
@@ -55,72 +48,6 @@ public record RebuildSources(Readings readings) {
                 .filter(store.backups()::contains)
                 .findFirst()
                 .map(found -> store.url() + "/" + found);
-    }
-
-    /** The snapshot with the newest WAL, if a snapshot set of this name has the etcd cluster. */
-    Optional<Rebuild.Data> inSet(String name, String etcd, Observation now) throws Halt {
-        Optional<SnapshotSet> set =
-                SnapshotSets.withOtherTools(now.cluster(), now.facts(), Optional.of(name)).stream()
-                        .filter(each -> each.set().equals(name) && each.etcd().equals(etcd))
-                        .filter(each -> !each.snapshots().isEmpty())
-                        .findFirst();
-        if (set.isEmpty()) {
-            return Optional.empty();
-        }
-        String what = etcd + " in snapshot set " + name;
-        for (Snapshot snapshot : set.get().snapshots()) {
-            if (snapshot.isPending()) {
-                throw refusal("The snapshots of " + what + " have not completed yet.");
-            }
-        }
-        SetProof proof = readings.proof(set.get());
-        if (!proof.isRead()) {
-            throw refusal(
-                    "The snapshots of "
-                            + what
-                            + " could not be read. "
-                            + UnreadVolumes.PERMISSIONS);
-        }
-        Halt unusable = refusal("No snapshot of " + what + " is restorable.");
-        if (set.get().isMarked()) {
-            throw unusable;
-        }
-        if (proof.newestFirst().isEmpty()) {
-            List<String> ids = set.get().snapshots().stream().map(Snapshot::id).toList();
-            return Optional.of(rolledForward(name, ids, etcd, now).orElseThrow(() -> unusable));
-        }
-        Snapshot newest = now.facts().snapshots().get(proof.newestFirst().get(0));
-        return Optional.of(DataCopy.dataOf(name, newest, now.facts()));
-    }
-
-    /** A snapshot of one of the members, by its id. */
-    Optional<Rebuild.Data> snapshot(String id, String etcd, Observation now) throws Halt {
-        if (new Inventory(etcd, now).snapshots().stream().noneMatch(it -> it.name().equals(id))) {
-            return Optional.empty();
-        }
-        Rebuild.Data whole = DataCopy.dataOf(id, now.facts().snapshots().get(id), now.facts());
-        return Optional.of(rolledForward(id, List.of(id), etcd, now).orElse(whole));
-    }
-
-    /** The most that can be saved from those of these snapshots whose files are damaged. */
-    private Optional<Rebuild.Data> rolledForward(
-            String name, List<String> ids, String etcd, Observation now) throws Halt {
-        Inventory inventory = new Inventory(etcd, now);
-        CopyReader reader = new CopyReader(this, now, etcd);
-        List<DataCopy> saved = new ArrayList<>();
-        for (Item item : inventory.snapshots()) {
-            if (ids.contains(item.name())
-                    && CopyReader.isTorn(
-                            reader.snapshot(item.member(), inventory.snapshot(item)))) {
-                StoredCopies earlier = new StoredCopies(this, now, etcd, item.time());
-                saved.add(reader.read(item, earlier.restorable()));
-            }
-        }
-        return saved.stream()
-                .filter(DataCopy::isRead)
-                .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
-                .map(DataCopy::data)
-                .map(data -> new Rebuild.Data(name, data.at(), data.location(), data.salvage()));
     }
 
     /** Empty if the snapshot cannot be read. */
@@ -170,8 +97,11 @@ public record RebuildSources(Readings readings) {
             return salvage(rebuild.etcd(), rebuild.data().location(), planned.base(), now);
         }
         MemberDisk disk =
-                rebuild.sourceDisk(now)
-                        .orElseThrow(() -> refusal(rebuild.data().name() + " is not mounted."));
+                now.sourceOf(rebuild)
+                        .orElseThrow(() ->
+                                new Halt(
+                                        ProblemCode.CHECK_FAILED,
+                                        rebuild.data().name() + " is not mounted."));
         Readings.Salvaged found =
                 salvage(rebuild.etcd(), disk, rebuild.token(), planned.base(), now);
         if (found.position().index() < planned.index()) {
@@ -217,17 +147,13 @@ public record RebuildSources(Readings readings) {
         return read.orElseThrow(() -> new UnusableCopy("Cannot read " + location + "."));
     }
 
-    private static Halt refusal(String why) {
-        return new Halt(ProblemCode.CHECK_FAILED, why);
-    }
-
     /** Of a backup or snapshot of main. */
     ClusterIdentity identity(Rebuild.Data data, Observation now) throws Halt {
         try {
             if (!data.isInS3() && contentsOf(data.location(), now).data().isBlank()) {
                 return ClusterIdentity.BLANK;
             }
-            return identity(fetch(Reset.ETCD, data, now));
+            return identity(fetch(ClusterIdentity.ETCD, data, now));
         } catch (UnusableCopy unreadable) {
             return ClusterIdentity.UNKNOWN;
         }

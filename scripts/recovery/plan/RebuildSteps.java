@@ -132,7 +132,7 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
         List<PlannedStep> steps = new ArrayList<>();
         List<String> quorums = new ArrayList<>();
         for (Rebuild rejoin : rejoins) {
-            if (!rejoin.toSetAside(now).isEmpty()) {
+            if (!Survivors.toSetAside(rejoin, now).isEmpty()) {
                 steps.add(
                         Action.SET_ASIDE.on(
                                 rejoin.etcd(),

@@ -22,10 +22,6 @@ import java.util.function.Predicate;
 
 /** Finds the volumes that the members of an etcd cluster still need. */
 public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation now) {
-    public static RebuildVolumes of(String etcd, RecoveryPlan plan) {
-        return new RebuildVolumes(etcd, plan.strategy().rebuild(etcd), plan.expected());
-    }
-
     /** All volumes that are still to be created. */
     public List<Proposal> proposals() {
         return proposals(now.disks(etcd));

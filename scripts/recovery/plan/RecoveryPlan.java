@@ -179,10 +179,14 @@ public record RecoveryPlan(
         List<Proposal> proposals = new ArrayList<>();
         strategy.changes().forEach(change -> proposals.add(change.proposal()));
         for (String etcd : strategy.onNodes()) {
-            proposals.addAll(RebuildVolumes.of(etcd, this).proposals());
+            proposals.addAll(volumesOf(etcd).proposals());
         }
         return InheritedTags.of(
                 proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
+    }
+
+    public RebuildVolumes volumesOf(String etcd) {
+        return new RebuildVolumes(etcd, strategy.rebuild(etcd), expected);
     }
 
     /** The keys of the rebuilds and repairs. */
@@ -222,6 +226,21 @@ public record RecoveryPlan(
                 && new Consent(this).unconfirmedCopy().isEmpty()
                 && rebuilds().stream()
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
+    }
+
+    /**
+     * Whether members that start now could elect a leader without the best copy's writes. Raft
+     * prevents that only while no member has lost its data.
+     */
+    public boolean mayElectStaleData(String etcd) {
+        boolean hasDamagedMember =
+                now.disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
+        boolean mayBeBehind =
+                strategy.selection(etcd)
+                        .map(Selection::maySurvivorsBeBehind)
+                        .orElse(!failedVolumes.isEmpty());
+        return !now.serves(etcd)
+                && (hasDamagedMember || mayBeBehind || has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
     }
 
     public Downtime downtime() {

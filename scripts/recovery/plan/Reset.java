@@ -9,6 +9,8 @@ import image.KeyCopy;
 import image.KubeSystem;
 import image.Revisions.Revision;
 
+import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
@@ -60,7 +62,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     private static Optional<Reset> withoutTrashcan(RebuildSources sources, Observation now)
             throws Halt {
         Optional<ClusterIdentity> served = served(now);
-        if (served.isEmpty() || Consent.keepsNewCluster(now)) {
+        if (served.isEmpty() || isConfirmed(now)) {
             return Optional.empty();
         }
         // After a restore, only the namespace can show how old the cluster is.
@@ -73,11 +75,20 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
                 .filter(any -> !older.isEmpty());
     }
 
+    /** Whether a confirmed plan has named the older copies of the cluster that serves now. */
+    static boolean isConfirmed(Observation now) {
+        Confirmation given = now.record().confirmation();
+        String key = ListedCopy.keyOf(Problem.warning(ProblemCode.CLUSTER_RESET, ETCD, ""));
+        Instant confirmedAt = Instant.ofEpochMilli(given.at());
+        return given.risks().contains(key)
+                && now.oldestDataDirectory(ETCD).filter(confirmedAt::isBefore).isEmpty();
+    }
+
     /**
      * Without a quorum, a survivor's files answer, so that the question precedes the first step.
      */
     private static Optional<Reset> ofSurvivor(RebuildSources sources, Observation now) throws Halt {
-        List<Trashed> trashed = Trashed.of(ETCD, now);
+        List<Trashed> trashed = now.trashed(ETCD);
         boolean isRecent =
                 trashed.stream()
                         .anyMatch(data ->
@@ -140,16 +151,11 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
         return Optional.empty();
     }
 
-    /** Whether data needs no comparison with an earlier trashcan to count as the cluster's own. */
-    static boolean needsNoComparison(ClusterIdentity next, Instant usedUntil, Trashed earlier) {
-        return next.predates(earlier.writtenAt()) || next.isKept(earlier.movedAt(), usedUntil);
-    }
-
     /** Offers each trashcan that was given up only because the new data has long been in use. */
     static List<Problem> ofKeptData(Observation now) {
         ClusterIdentity served = served(now).orElse(ClusterIdentity.UNKNOWN);
         List<Problem> warnings = new ArrayList<>();
-        for (Trashed data : Trashed.of(ETCD, now)) {
+        for (Trashed data : now.trashed(ETCD)) {
             if (served.isKept(data.movedAt(), now.time()) && !served.predates(data.writtenAt())) {
                 warnings.add(offer(data, now));
             }
@@ -158,8 +164,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     }
 
     private static Problem offer(Trashed data, Observation now) {
-        String name =
-                data.nameOn(now.disks(ETCD).stream().filter(data::isOn).findFirst().orElseThrow());
+        String name = now.disks(ETCD, disk -> disk.has(data)).getFirst().nameOf(data);
         return Problem.warning(
                 ProblemCode.CLUSTER_RESET,
                 name,
@@ -181,7 +186,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
         boolean mayBeRestored =
                 other.isPresent()
                         ? other.get().createdAt() < system.get().createdAt()
-                        : !Trashed.of(ETCD, now).isEmpty();
+                        : !now.trashed(ETCD).isEmpty();
         if (!mayBeRestored) {
             return Optional.empty();
         }
@@ -191,7 +196,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
 
     /** That of the present data, unless it is the cluster's own whatever the trashcans hold. */
     private static Optional<ClusterIdentity> identityInDoubt(Observation now) {
-        List<Trashed> trashed = Trashed.of(ETCD, now);
+        List<Trashed> trashed = now.trashed(ETCD);
         if (trashed.isEmpty()) {
             return Optional.empty();
         }
@@ -199,8 +204,8 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     }
 
     private static boolean isInDoubt(ClusterIdentity present, Observation now) {
-        return !Trashed.of(ETCD, now).stream()
-                .allMatch(data -> needsNoComparison(present, now.time(), data));
+        return !now.trashed(ETCD).stream()
+                .allMatch(data -> Trashcans.needsNoComparison(present, now.time(), data));
     }
 
     private static Optional<ClusterIdentity> current(Observation now) {

@@ -10,12 +10,14 @@ import scripts.recovery.state.EtcdRecord.Bump;
 import scripts.recovery.state.EtcdRecord.Currency;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RestorePoint;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.StagedData;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,12 +123,35 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                                 rebuild.point(now.cluster())
                                         .map(p -> isCurrent(rebuild) ? p.current() : p));
         Optional<RecoveryPoint> soFar =
-                rebuilt.or(() -> record(etcd).restored().map(point -> point.result(etcd, now)));
+                rebuilt.or(() -> record(etcd).restored().map(restore -> resultOf(restore, etcd)));
         return strategy.restorePoints().stream()
                 .filter(planned -> planned.etcd().equals(etcd))
                 .filter(planned -> planned.loss() != DataLoss.NONE || soFar.isEmpty())
                 .findFirst()
                 .or(() -> soFar);
+    }
+
+    /** A revision that is lower now than it was before outranks the prediction. */
+    private RecoveryPoint resultOf(RestorePoint restore, String etcd) {
+        long before = record(etcd).revisionBefore().orElse(0L);
+        boolean isLower = now.revision(etcd).orElse(before) < before;
+        boolean isWorse = isLower && restore.loss().compareTo(DataLoss.POSSIBLE) < 0;
+        // The records of releases up to 0.7.1 assume that any survivor was current.
+        boolean mayBeBehind =
+                restore.loss() != DataLoss.NONE
+                        && !RecoveryPoint.haveAllWrites(
+                                restore.survivors().size(), now.disks(etcd).size());
+        Instant at = Instant.ofEpochMilli(restore.at());
+        return new RecoveryPoint(
+                now.cluster(),
+                etcd,
+                Optional.of(
+                        new RecoveryPoint.Source(
+                                restore.source(), restore.ofSet(), at, restore.mayBeOlder())),
+                restore.survivors(),
+                List.of(),
+                isWorse ? DataLoss.POSSIBLE : restore.loss(),
+                isLower || restore.revisionGoesBack() || mayBeBehind);
     }
 
     private boolean isBumped(String etcd) {

@@ -127,8 +127,7 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
                         found.writes(),
                         found.isWhole(),
                         trashedAt);
-        Rebuild.Data data =
-                salvage.asData(trashed.map(old -> old.nameOn(disk)).orElse(disk.volumeId()));
+        Rebuild.Data data = salvage.asData(trashed.map(disk::nameOf).orElse(disk.volumeId()));
         checkNotRejected(data);
         Kind ofMember = salvage.usesOwnDatabase() ? Kind.MEMBER_DATABASE : Kind.ROLLED_FORWARD;
         Identity identity = trashed.map(Trashed::identity).orElse(disk.identity(etcd));

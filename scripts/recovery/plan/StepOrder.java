@@ -130,7 +130,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
                                 .anyMatch(disk -> disk.hasChosen(disk.token()));
         boolean isNamed =
                 strategy.copies().has(Reset.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
-                        || Consent.keepsNewCluster(now);
+                        || Reset.isConfirmed(now);
         return isNamed
                 && !isChosen
                 && strategy.doubts().isEmpty()
@@ -139,7 +139,7 @@ record StepOrder(Observation now, Strategy strategy, List<String> bumps, History
 
     /** Whether --to names a member whose data a reset has left. */
     private boolean keepsDataOfReset() {
-        List<String> replaced = Trashed.of(Reset.ETCD, now).stream().map(Trashed::token).toList();
+        List<String> replaced = now.trashed(Reset.ETCD).stream().map(Trashed::token).toList();
         return strategy.plans(
                 Reset.ETCD,
                 each ->

@@ -6,6 +6,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
+import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
 
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * Finds the members whose data may be intact. For a volume that no node has mounted, this is a
  * guess until one has.
  */
-final class Survivors {
+public final class Survivors {
     private Survivors() {}
 
     static List<MemberDisk> all(String etcd, Observation now) {
@@ -66,5 +67,37 @@ final class Survivors {
         return Switchover.of(etcd, now)
                 .map(switchover -> switchover.tokenIfDiscontinued(disk))
                 .orElse(disk.state().token());
+    }
+
+    /** The other members of a rebuild that are still to be emptied, or to be started afterwards. */
+    public static List<MemberDisk> toSetAside(Rebuild rebuild, Observation now) {
+        return now.disks(rebuild.etcd()).stream()
+                .filter(disk ->
+                        rebuild.discarded().contains(disk.member()) && disk.node().isPresent())
+                .filter(disk -> mustBeSetAside(disk, rebuild, now))
+                .toList();
+    }
+
+    private static boolean mustBeSetAside(MemberDisk disk, Rebuild rebuild, Observation now) {
+        String etcd = rebuild.etcd();
+        if (disk.is(Kind.EMPTY)) {
+            return disk.isStopped(etcd);
+        }
+        if (rebuild.origin() == Rebuild.Origin.QUORUM) {
+            return !disk.serves(etcd) || now.unfit(etcd).contains(disk);
+        }
+        return disk.is(Kind.DAMAGED) || isForeign(disk, rebuild);
+    }
+
+    private static boolean isForeign(MemberDisk disk, Rebuild rebuild) {
+        return !rebuild.token().isEmpty() && !disk.starts(rebuild.token());
+    }
+
+    /** Whether a member has joined the survivors of this rebuild. */
+    static boolean haveNewMember(Rebuild rebuild, Observation now) {
+        return now.serves(rebuild.etcd())
+                || now.disks(rebuild.etcd()).stream()
+                        .filter(disk -> disk.is(Kind.MEMBER) && !isForeign(disk, rebuild))
+                        .anyMatch(disk -> !rebuild.survivors().contains(disk.member()));
     }
 }

@@ -28,13 +28,15 @@ import java.util.Set;
  * @param later the etcd clusters after it, which a reset or an unfinished restore had left
  */
 record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
+    private static final String ETCD = ClusterIdentity.ETCD;
+
     static final Trashcans NONE = new Trashcans(Optional.empty(), List.of());
 
     /** Follows the finished restores from the oldest trashcan on. */
     static Trashcans of(RebuildSources sources, Observation now) throws Halt {
         Trashcans found = NONE;
-        for (Trashed data : Trashed.of(Reset.ETCD, now)) {
-            found = found.followedBy(new FormerCluster(sources, now, Reset.ETCD, data));
+        for (Trashed data : now.trashed(ETCD)) {
+            found = found.followedBy(new FormerCluster(sources, now, ETCD, data));
         }
         return found;
     }
@@ -61,7 +63,7 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         if (own.isEmpty()) {
             return Optional.empty();
         }
-        return startOf(present).or(() -> own.get().now().oldestDataDirectory(Reset.ETCD));
+        return startOf(present).or(() -> own.get().now().oldestDataDirectory(ETCD));
     }
 
     /** The cluster can have gone on after its last trashcan, in data that was then deleted. */
@@ -103,7 +105,7 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         Instant movedAt = former.trashed().movedAt();
         // An unfinished restore has copied the old namespace into a new data directory.
         return other.predates(movedAt)
-                ? former.now().oldestDataDirectory(Reset.ETCD).filter(at -> !at.isBefore(movedAt))
+                ? former.now().oldestDataDirectory(ETCD).filter(at -> !at.isBefore(movedAt))
                 : other.namespace().flatMap(KubeSystem::createdAt);
     }
 
@@ -112,7 +114,7 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
         try {
             return isPartial(
                     sources.readings()
-                            .keyCopy(sources.fetch(Reset.ETCD, stored.data(), own.get().now())));
+                            .keyCopy(sources.fetch(ETCD, stored.data(), own.get().now())));
         } catch (UnusableCopy unreadable) {
             return false;
         }
@@ -121,8 +123,13 @@ record Trashcans(Optional<FormerCluster> own, List<FormerCluster> later) {
     /** Whether this is the same Kubernetes cluster, or one that the operator has kept. */
     boolean areContinuedBy(ClusterIdentity next, Instant usedUntil) throws Halt {
         return own.isEmpty()
-                || Reset.needsNoComparison(next, usedUntil, own.get().trashed())
+                || needsNoComparison(next, usedUntil, own.get().trashed())
                 || next.continues(contents(own.get()));
+    }
+
+    /** Whether data needs no comparison with an earlier trashcan to count as the cluster's own. */
+    static boolean needsNoComparison(ClusterIdentity next, Instant usedUntil, Trashed earlier) {
+        return next.predates(earlier.writtenAt()) || next.isKept(earlier.movedAt(), usedUntil);
     }
 
     private boolean isPartial(FormerCluster next) throws Halt {

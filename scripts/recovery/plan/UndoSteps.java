@@ -71,7 +71,7 @@ record UndoSteps(Observation now, History history) {
     }
 
     private boolean hasRejoined(Rebuild rebuild) {
-        return rebuild.rejoins() && rebuild.hasNewMember(now);
+        return rebuild.rejoins() && Survivors.haveNewMember(rebuild, now);
     }
 
     List<PlannedStep> ofAbort() {

@@ -62,7 +62,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
 
     /** Whether the member whose files were staged has a longer WAL now. */
     boolean hasSourceMovedOn() throws Halt {
-        Optional<MemberDisk> source = rebuild.liveSource(seen.now());
+        Optional<MemberDisk> source = seen.now().liveSourceOf(rebuild);
         if (source.isEmpty()) {
             return false;
         }

@@ -21,7 +21,6 @@ import restore.VolumeSpec;
 
 import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
@@ -319,7 +318,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         plan.strategy().changes().forEach(step -> proposals.add(step.proposal()));
         plan.strategy()
                 .onNodes()
-                .forEach(etcd -> proposals.addAll(RebuildVolumes.of(etcd, plan).forRunningNodes()));
+                .forEach(etcd -> proposals.addAll(plan.volumesOf(etcd).forRunningNodes()));
         toRetire().forEach(failed -> proposals.add(failed.retirement()));
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));

@@ -114,8 +114,7 @@ record Promises(Watch seen, Programs programs, Progress progress) {
         plan.now().etcdNames().forEach(etcd -> recordExpected(etcd, plan));
         programs.journal().save();
         Impact impact = new Impact(step, plan);
-        boolean mayBeStale =
-                impact.startsVoters(MAIN) && Expectations.mayElectStaleData(MAIN, plan);
+        boolean mayBeStale = impact.startsVoters(MAIN) && plan.mayElectStaleData(MAIN);
         boolean isApiHeld = plan.now().isApiHeld();
         if (impact.startsDataBeforeItsBump() || mayBeStale && !isApiHeld) {
             progress.detail("The API servers stay off until the data is checked");

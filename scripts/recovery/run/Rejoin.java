@@ -3,6 +3,7 @@ package scripts.recovery.run;
 import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
@@ -68,7 +69,7 @@ record Rejoin(Watch seen, NodeActions nodes, MemberWaits waits, Rebuild rebuild)
 
     private List<MemberDisk> checkedVoters() throws Halt {
         List<MemberDisk> voters = new ArrayList<>(ofKind(Kind.MEMBER));
-        voters.removeAll(rebuild.toSetAside(seen.now()));
+        voters.removeAll(Survivors.toSetAside(rebuild, seen.now()));
         Optional<String> doubt = MemberDisk.doubt(seen.etcd(rebuild));
         if (doubt.isPresent()) {
             throw abandon(doubt.get());

@@ -3,6 +3,7 @@ package scripts.recovery.run;
 import cluster.ProblemCode;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
@@ -69,7 +70,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
         return seen.plan()
                 .strategy()
                 .rebuild(etcd)
-                .map(rebuild -> rebuild.toSetAside(seen.now()))
+                .map(rebuild -> Survivors.toSetAside(rebuild, seen.now()))
                 .orElse(List.of());
     }
 
@@ -81,7 +82,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
     }
 
     private void remove(List<MemberDisk> disks, MemberDisk serving) throws Halt {
-        List<MemberUrls> urls = MemberUrls.of(seen.now().etcd(etcd), seen.now());
+        List<MemberUrls> urls = seen.now().urls(etcd);
         for (MemberDisk disk : disks) {
             nodes.removeMember(
                     etcd, serving.nodeId(), urls.get(seen.now().disks(etcd).indexOf(disk)));
@@ -93,7 +94,7 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
      * updateClusterState). After an outage, a shared host may still lead to lost nodes.
      */
     private boolean sharesClientHost() throws Halt {
-        List<MemberUrls> members = MemberUrls.of(seen.now().etcd(etcd), seen.now());
+        List<MemberUrls> members = seen.now().urls(etcd);
         return members.stream().map(MemberUrls::client).distinct().count() < members.size();
     }
 }

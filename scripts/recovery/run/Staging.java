@@ -87,7 +87,7 @@ record Staging(
         List<MemberDisk> members = managed();
         try {
             Target target = target(members);
-            if (rebuild.liveSource(seen.now()).isPresent()) {
+            if (seen.now().liveSourceOf(rebuild).isPresent()) {
                 for (MemberDisk member : members) {
                     nodes.keepReplayPrograms(rebuild.etcd(), member, target.version());
                 }
@@ -101,7 +101,7 @@ record Staging(
     /** With the source's final files, while all members stay stopped. */
     void stageAgain() throws Halt {
         Switchover before = Switchover.of(rebuild.etcd(), seen.now()).orElseThrow();
-        MemberDisk source = rebuild.liveSource(seen.now()).orElseThrow();
+        MemberDisk source = seen.now().liveSourceOf(rebuild).orElseThrow();
         progress.detail(
                 "Member " + source.member() + " has run since it was copied. Copying it again");
         seen.readings().forgetFiles(source);
@@ -230,7 +230,7 @@ record Staging(
                         seen.record().of(rebuild.etcd()).revisionBefore().orElse(0L));
         long revision = target.bumps() ? bumpedRevision(progress.clock().instant(), known) : 0;
         String token = seen.record().id() + "-" + UUID.randomUUID().toString().substring(0, 8);
-        List<MemberUrls> urls = MemberUrls.of(seen.etcd(rebuild), now);
+        List<MemberUrls> urls = now.urls(rebuild.etcd());
         List<NodeActions.Recipient> members = new ArrayList<>();
         List<String> absent = new ArrayList<>();
         List<MemberDisk> disks = seen.disks(rebuild);

@@ -10,7 +10,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
-import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.StagedData;
@@ -73,7 +72,7 @@ record Switches(
         Switchover switchover = Switchover.of(etcd, seen.now()).orElseThrow();
         StagedData data = switchover.data();
         ManagerState state = new ManagerState(data.token(), version(rebuild, switchover));
-        String encoded = state.encode(MemberUrls.of(seen.etcd(rebuild), seen.now()));
+        String encoded = state.encode(seen.now().urls(etcd));
         if (switchover.switched().size() + switchover.unswitched().size()
                 < seen.etcd(rebuild).quorum()) {
             throw new Halt(

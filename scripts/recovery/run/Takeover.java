@@ -33,7 +33,7 @@ record Takeover(Watch seen, NodeActions nodes, NodeWaits waits, String etcd, Mem
 
     /** An etcd that is started with another list than the cluster's exits at once. */
     List<MemberUrls> checkedMembers() throws Halt {
-        List<MemberUrls> members = MemberUrls.of(seen.now().etcd(etcd), seen.now());
+        List<MemberUrls> members = seen.now().urls(etcd);
         Set<String> expected = new TreeSet<>(members.stream().map(MemberUrls::peer).toList());
         Set<String> known = settledPeers(members.get(0).peerPort(), expected);
         if (!known.equals(expected)) {

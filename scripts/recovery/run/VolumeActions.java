@@ -176,7 +176,8 @@ public final class VolumeActions {
     /** The record names the tags before they change. */
     private void announce(Proposal proposal) throws Halt {
         for (PlannedChange change : proposal.plan().changes()) {
-            Retag.of(change, seen.now()).ifPresent(seen.record()::retagging);
+            Retag.of(change, seen.now().facts(), seen.now().nodes())
+                    .ifPresent(seen.record()::retagging);
         }
         journal.save();
     }

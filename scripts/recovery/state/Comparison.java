@@ -60,13 +60,12 @@ public record Comparison(
     }
 
     /** The difference, if there is one and no majority settles it. */
-    Optional<String> dispute(Observation now) {
-        if (Set.copyOf(hashes.values()).size() < 2
-                || majority(now.nodes(), now.etcd(etcd).quorum()).isPresent()) {
+    Optional<String> dispute(List<Node> nodes, List<MemberDisk> disks, int quorum) {
+        if (Set.copyOf(hashes.values()).size() < 2 || majority(nodes, quorum).isPresent()) {
             return Optional.empty();
         }
         List<String> parts = new ArrayList<>();
-        for (MemberDisk disk : now.disks(etcd)) {
+        for (MemberDisk disk : disks) {
             disk.node()
                     .flatMap(this::hashOf)
                     .ifPresent(hash -> parts.add(disk.member() + " has " + hash));

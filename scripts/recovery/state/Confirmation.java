@@ -2,8 +2,6 @@ package scripts.recovery.state;
 
 import cluster.Facts;
 
-import store.BackupStore;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -76,17 +74,5 @@ public record Confirmation(
 
     public Optional<String> deletedVolume(Facts facts) {
         return volumes.stream().filter(id -> facts.volume(id).isEmpty()).sorted().findFirst();
-    }
-
-    /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
-    public boolean hasServedSince(String etcd, Observation now) {
-
-        long revision = now.record().of(etcd).revisionBefore().orElse(0L);
-        return hasLaterBackup(etcd, now) || now.revision(etcd).orElse(0) > revision;
-    }
-
-    public boolean hasLaterBackup(String etcd, Observation now) {
-        Instant known = Instant.ofEpochMilli(backups.getOrDefault(etcd, 0L));
-        return now.store(etcd).flatMap(BackupStore::newestAt).filter(known::isBefore).isPresent();
     }
 }

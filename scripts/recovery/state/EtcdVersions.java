@@ -22,7 +22,7 @@ public record EtcdVersions(Observation now, String etcd) {
     }
 
     private List<String> ofMembers() {
-        return MemberDisk.of(now.etcd(etcd), now).stream()
+        return now.disks(etcd).stream()
                 .map(disk -> disk.state().version())
                 .filter(version -> !version.isEmpty())
                 .toList();
@@ -89,7 +89,7 @@ public record EtcdVersions(Observation now, String etcd) {
      * controller.go, verifyEtcdVersion and addNodeToCluster).
      */
     public Optional<String> whyNoMemberIsAdded() {
-        return MemberDisk.of(now.etcd(etcd), now).stream()
+        return now.disks(etcd).stream()
                 .filter(disk -> disk.node().isPresent())
                 .min(Comparator.comparing(MemberDisk::member))
                 .flatMap(MemberDisk::node)

@@ -39,29 +39,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         LEFTOVERS
     }
 
-    public static List<MemberDisk> of(EtcdCluster etcd, Observation now) {
-        return etcd.members().stream().map(member -> of(etcd.etcd(), member, now)).toList();
-    }
-
-    private static MemberDisk of(String etcd, EtcdCluster.Member member, Observation now) {
-        if (member.claims().isEmpty()) {
-            return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
-        }
-        Volume volume = now.volumeOf(etcd, member).orElseThrow();
-        Optional<Node> node =
-                now.holderOf(volume)
-                        .filter(holder ->
-                                holder.volume(volume).files().ifRead().isPresent()
-                                        && !now.facts().health(volume).fails());
-        boolean isStoppedByUs = now.record().of(etcd).isStopped();
-        Kind kind =
-                node.map(holder -> new MemberHealth(etcd, member.name(), holder, volume))
-                        .map(health -> kind(health, isStoppedByUs))
-                        .orElse(Kind.UNMOUNTED);
-        return new MemberDisk(member.name(), kind, Optional.of(volume), node);
-    }
-
-    private static Kind kind(MemberHealth member, boolean isStoppedByUs) {
+    static Kind kindOf(MemberHealth member, boolean isStoppedByUs) {
         VolumeFiles files = member.files().ifRead().orElseThrow();
         if (member.isDamaged(isStoppedByUs)) {
             return Kind.DAMAGED;
@@ -164,14 +142,27 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         return directories().map(VolumeFiles.Directories::trashed).orElse(List.of());
     }
 
+    /** A member that missed the reset still has the data in its usual place. */
+    public boolean has(Trashed data) {
+        return starts(data.token()) || hasInTrashcan(data.token());
+    }
+
+    private boolean hasInTrashcan(String token) {
+        return trashed().stream().anyMatch(data -> data.token().equals(token));
+    }
+
+    /** Selects this member's copy after --to. */
+    public String nameOf(Trashed data) {
+        return volumeId() + ":" + data.token();
+    }
+
     public List<StrayCopy> strays() {
         return files().map(VolumeFiles::strays).orElse(List.of());
     }
 
     /** The volume, and the directory of this token. */
     public String locationOf(String token) {
-        boolean isTrashed = trashed().stream().anyMatch(data -> data.token().equals(token));
-        return volumeId() + (isTrashed ? ":data-trashcan/" : ":data/") + token;
+        return volumeId() + (hasInTrashcan(token) ? ":data-trashcan/" : ":data/") + token;
     }
 
     public boolean starts(String token) {

@@ -16,18 +16,18 @@ public record MemberUrls(String name, String peer, String client, String quarant
      */
     private static final String CLIENT_URL = "https://[\\w.-]+:\\d+";
 
-    /** In the order of the members. */
-    public static List<MemberUrls> of(EtcdCluster etcd, Observation now) throws Halt {
-        String name = etcd.etcd();
+    /**
+     * In the order of the members.
+     *
+     * @param manifests the flags of the etcd-managers, as far as the nodes have shown them
+     */
+    static List<MemberUrls> of(EtcdCluster etcd, List<ManagerPod.Flags> manifests) throws Halt {
         Optional<ManagerPod.Flags> model =
-                now.nodes().stream()
-                        .flatMap(node -> node.member(name).flags().stream())
-                        .filter(MemberUrls::areUsual)
-                        .findFirst();
+                manifests.stream().filter(MemberUrls::areUsual).findFirst();
         if (model.isEmpty()) {
             throw new Halt(
                     ProblemCode.CHECK_FAILED,
-                    "No node has an etcd-manager manifest for " + name + " with TLS URLs.");
+                    "No node has an etcd-manager manifest for " + etcd.etcd() + " with TLS URLs.");
         }
         return etcd.members().stream().map(member -> of(model.get(), member.name())).toList();
     }

@@ -14,6 +14,8 @@ import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
 import restore.VolumeSpec;
 
+import scripts.recovery.state.MemberDisk.Kind;
+
 import sets.DeletedData;
 import sets.SetProof;
 
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -142,7 +145,24 @@ public record Observation(
 
     /** In the order of the members. */
     public List<MemberDisk> disks(String etcd) {
-        return MemberDisk.of(etcd(etcd), this);
+        return etcd(etcd).members().stream().map(member -> disk(etcd, member)).toList();
+    }
+
+    private MemberDisk disk(String etcd, EtcdCluster.Member member) {
+        if (member.claims().isEmpty()) {
+            return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
+        }
+        Volume volume = volumeOf(etcd, member).orElseThrow();
+        Optional<Node> node =
+                holderOf(volume)
+                        .filter(holder -> holder.volume(volume).files().ifRead().isPresent())
+                        .filter(any -> !facts.health(volume).fails());
+        boolean isStoppedByUs = record.of(etcd).isStopped();
+        Kind kind =
+                node.map(holder -> new MemberHealth(etcd, member.name(), holder, volume))
+                        .map(health -> MemberDisk.kindOf(health, isStoppedByUs))
+                        .orElse(Kind.UNMOUNTED);
+        return new MemberDisk(member.name(), kind, Optional.of(volume), node);
     }
 
     public Optional<MemberDisk> mounted(String etcd, String volume) {
@@ -151,12 +171,30 @@ public record Observation(
                 .findFirst();
     }
 
+    /** The mounted volume from whose files this rebuild takes its data. */
+    public Optional<MemberDisk> sourceOf(Rebuild rebuild) {
+        String volume = rebuild.data().name().split(":")[0];
+        return rebuild.salvage().flatMap(any -> mounted(rebuild.etcd(), volume));
+    }
+
+    /** The same, if its member can still run on those files. */
+    public Optional<MemberDisk> liveSourceOf(Rebuild rebuild) {
+        return sourceOf(rebuild).filter(disk -> disk.starts(rebuild.token()));
+    }
+
     public Optional<BackupStore> store(String etcd) {
         return stores.stream().filter(store -> store.etcd().equals(etcd)).findFirst();
     }
 
     public EtcdVersions versions(String etcd) {
         return new EtcdVersions(this, etcd);
+    }
+
+    /** In the order of the members. */
+    public List<MemberUrls> urls(String etcd) throws Halt {
+        return MemberUrls.of(
+                etcd(etcd),
+                nodes.stream().flatMap(node -> node.member(etcd).flags().stream()).toList());
     }
 
     /** The size that the database is known to have at least. */
@@ -318,6 +356,18 @@ public record Observation(
                                 && record.of(etcd).volumeRepair(disk.volumeId()).isPresent());
     }
 
+    /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
+    public boolean hasServedSinceConfirmation(String etcd) {
+        long before = record.of(etcd).revisionBefore().orElse(0L);
+        return hasBackupSinceConfirmation(etcd) || revision(etcd).orElse(0) > before;
+    }
+
+    public boolean hasBackupSinceConfirmation(String etcd) {
+        Instant known =
+                Instant.ofEpochMilli(record.confirmation().backups().getOrDefault(etcd, 0L));
+        return store(etcd).flatMap(BackupStore::newestAt).filter(known::isBefore).isPresent();
+    }
+
     public boolean hasLeaders() {
         return etcdNames().stream().allMatch(this::serves);
     }
@@ -415,6 +465,21 @@ public record Observation(
                 .findFirst();
     }
 
+    /** Oldest first. What a volume of another cluster has brought along is left out. */
+    public List<Trashed> trashed(String etcd) {
+        Optional<String> current = quorumToken(etcd);
+        Map<String, Trashed> byToken = new TreeMap<>();
+        for (MemberDisk disk : disks(etcd)) {
+            String token = disk.state().token();
+            if (token.isEmpty() || current.orElse(token).equals(token)) {
+                disk.trashed().forEach(data -> byToken.merge(data.token(), data, Trashed::merge));
+            }
+        }
+        return byToken.values().stream()
+                .sorted(Comparator.comparing(Trashed::writtenAt).thenComparing(Trashed::movedAt))
+                .toList();
+    }
+
     /** The members whose own data keeps them out of the quorum. A begun switch is not a fault. */
     public List<MemberDisk> unfit(String etcd) {
         Optional<String> token =
@@ -422,10 +487,10 @@ public record Observation(
         List<MemberDisk> unfit = new ArrayList<>();
         for (MemberDisk disk : disks(etcd)) {
             boolean isForeign =
-                    disk.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.LEFTOVERS)
+                    disk.is(Kind.MEMBER, Kind.LEFTOVERS)
                             && token.isPresent()
                             && !disk.starts(token.get());
-            if (isForeign || disk.is(MemberDisk.Kind.DAMAGED) || disk.differs(etcd)) {
+            if (isForeign || disk.is(Kind.DAMAGED) || disk.differs(etcd)) {
                 unfit.add(disk);
             }
         }
@@ -451,7 +516,7 @@ public record Observation(
             }
         }
         disks(etcd).stream()
-                .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                .filter(disk -> disk.is(Kind.EMPTY))
                 .forEach(disk -> voters.remove(disk.nodeId()));
         return voters;
     }
@@ -464,7 +529,10 @@ public record Observation(
                         .findFirst();
         return commits(etcd)
                 .split()
-                .or(() -> Optional.ofNullable(comparisons.get(etcd)).flatMap(c -> c.dispute(this)))
+                .or(() ->
+                        Optional.ofNullable(comparisons.get(etcd))
+                                .flatMap(hashes ->
+                                        hashes.dispute(nodes, disks(etcd), etcd(etcd).quorum())))
                 .or(() -> ahead.map(Lead::evidence));
     }
 

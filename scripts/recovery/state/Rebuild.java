@@ -1,7 +1,5 @@
 package scripts.recovery.state;
 
-import scripts.recovery.state.MemberDisk.Kind;
-
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
 import sets.RecoveryPoint.Source;
@@ -104,36 +102,6 @@ public record Rebuild(
         return origin == Origin.RUNNING_CLUSTER;
     }
 
-    /** The members that are still to be emptied, or to be started afterwards. */
-    public List<MemberDisk> toSetAside(Observation now) {
-        return now.disks(etcd).stream()
-                .filter(disk -> discarded.contains(disk.member()) && disk.node().isPresent())
-                .filter(disk -> mustBeSetAside(disk, now))
-                .toList();
-    }
-
-    private boolean mustBeSetAside(MemberDisk disk, Observation now) {
-        if (disk.is(Kind.EMPTY)) {
-            return disk.isStopped(etcd);
-        }
-        if (origin == Origin.QUORUM) {
-            return !disk.serves(etcd) || now.unfit(etcd).contains(disk);
-        }
-        return disk.is(Kind.DAMAGED) || isForeign(disk);
-    }
-
-    private boolean isForeign(MemberDisk disk) {
-        return !token.isEmpty() && !disk.starts(token);
-    }
-
-    /** Whether a member has joined the survivors. */
-    public boolean hasNewMember(Observation now) {
-        return now.serves(etcd)
-                || now.disks(etcd).stream()
-                        .filter(d -> !isForeign(d))
-                        .anyMatch(d -> d.is(Kind.MEMBER) && !survivors.contains(d.member()));
-    }
-
     /** Whether it starts from a serving quorum, and keeps every key. */
     public boolean keepsData() {
         return loss == DataLoss.NONE && !replacesDatabase();
@@ -207,16 +175,6 @@ public record Rebuild(
 
     public Optional<Salvage> salvage() {
         return Optional.ofNullable(data.salvage());
-    }
-
-    /** The volume from whose files it is rebuilt, if its member can still run on them. */
-    public Optional<MemberDisk> liveSource(Observation now) {
-        return sourceDisk(now).filter(disk -> disk.starts(token));
-    }
-
-    /** The mounted volume from whose files it is rebuilt. */
-    public Optional<MemberDisk> sourceDisk(Observation now) {
-        return salvage().flatMap(any -> now.mounted(etcd, data.name().split(":")[0]));
     }
 
     public String description() {

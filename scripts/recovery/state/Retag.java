@@ -24,10 +24,13 @@ public record Retag(
         Map<String, String> after,
         String node,
         String manager) {
-    public static Optional<Retag> of(PlannedChange change, Observation now) {
+    public static Optional<Retag> of(PlannedChange change, Facts facts, List<Node> nodes) {
         String etcd = change.etcd();
         String key = EtcdTag.key(etcd);
-        Optional<Node> holder = now.facts().volume(change.resource()).flatMap(now::holderOf);
+        Optional<Node> holder =
+                facts.volume(change.resource())
+                        .flatMap(volume ->
+                                nodes.stream().filter(node -> node.holds(volume)).findFirst());
         boolean changesEtcdTag =
                 change.before().containsKey(key) || change.after().containsKey(key);
         if (holder.isEmpty() || !changesEtcdTag) {
