@@ -178,8 +178,7 @@ record Decision(
 
     /** Such a member is never replaced, because no other data would start either. */
     private boolean hasCauseOutsideData(String etcd) {
-        return new Causes(now, false)
-                .of(etcd).stream().anyMatch(found -> found.cause().liesOutsideData());
+        return Causes.in(now).of(etcd).stream().anyMatch(found -> found.cause().liesOutsideData());
     }
 
     /** Whether this run has chosen the data already, and has started it or is about to. */

@@ -278,7 +278,7 @@ public record RecoveryPlan(
                         || has(Action.START_STOPPED)
                         || has(Action.SWITCH_BACK)
                         || refusal.isPresent() && now.record().isOpen();
-        return new Causes(now, stopsOrWaits);
+        return stopsOrWaits ? Causes.duringRecovery(now) : Causes.in(now);
     }
 
     /**

@@ -46,34 +46,43 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
 
     /** These steps, followed by those of the expected state. */
     List<PlannedStep> before(List<PlannedStep> rest) {
-        List<PlannedStep> steps = new ArrayList<>(retrying());
-        steps.addAll(savingAndStopping());
-        steps.addAll(repairing(true));
         // The first step saves all volumes.
-        rest.stream()
-                .filter(step ->
-                        step.action() != Action.STOP_NODES && step.action() != Action.SAVE_VOLUMES)
-                .forEach(steps::add);
-        return steps;
+        List<PlannedStep> later =
+                rest.stream()
+                        .filter(step -> step.action() != Action.STOP_NODES)
+                        .filter(step -> step.action() != Action.SAVE_VOLUMES)
+                        .toList();
+        return inOrder(retrying(), saving(), stopping(), repairing(), later);
     }
 
-    /** The steps that give up no data, for a plan that cannot go further yet. */
+    /**
+     * The steps that give up no data, for a plan that cannot go further yet. A volume is retired
+     * only around the stop of a node, which would otherwise mount it again and need another stop.
+     */
     List<PlannedStep> harmless() {
-        boolean isBlocked = obstacle().isPresent();
-        List<PlannedStep> steps = new ArrayList<>(isBlocked ? List.of() : retrying());
-        // Saving alone is worth a plan only once. After that, the operator must see the obstacle.
-        boolean isNew = failed.stream().anyMatch(each -> each.mayRecover() || !each.isRecorded());
-        if (!isBlocked && isNew || !now.toStop().isEmpty()) {
-            steps.addAll(savingAndStopping());
+        if (!now.toStop().isEmpty()) {
+            return inOrder(
+                    unlessBlocked(retrying()),
+                    saving(),
+                    stopping(),
+                    unlessBlocked(repairing()),
+                    launching());
         }
-        boolean hasStopped = !now.toStop().isEmpty() || history.has(Action.STOP_NODES);
-        if (!isBlocked) {
-            // A stopped node would mount the volume again, and need another stop.
-            steps.addAll(repairing(hasStopped));
+        if (history.has(Action.STOP_NODES)) {
+            return inOrder(unlessBlocked(inOrder(savingOnce(), repairing())), launching());
         }
-        PlannedStep launch = PlannedStep.launching(now.etcdNames(), now);
-        if (hasStopped && !launch.zones().isEmpty()) {
-            steps.add(launch);
+        return unlessBlocked(inOrder(retrying(), savingOnce(), remounting()));
+    }
+
+    private List<PlannedStep> unlessBlocked(List<PlannedStep> steps) {
+        return obstacle().isPresent() ? List.of() : steps;
+    }
+
+    @SafeVarargs
+    private static List<PlannedStep> inOrder(List<PlannedStep>... parts) {
+        List<PlannedStep> steps = new ArrayList<>();
+        for (List<PlannedStep> part : parts) {
+            steps.addAll(part);
         }
         return steps;
     }
@@ -81,11 +90,18 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     /**
      * etcd-manager runs fsck at the next mount, and formats a volume that it does not recognise.
      */
-    private List<PlannedStep> savingAndStopping() {
-        List<PlannedStep> steps = new ArrayList<>();
-        saving().ifPresent(steps::add);
-        PlannedStep.stopping(now).ifPresent(steps::add);
-        return steps;
+    private List<PlannedStep> saving() {
+        List<FailedVolume> targets = failed.stream().filter(this::needsSnapshot).toList();
+        String volumes = targets.size() == 1 ? "volume" : "volumes";
+        String does = "snapshot the failed " + volumes + " of %s, and all others";
+        return targets.isEmpty() ? List.of() : List.of(Action.SAVE_FAILED.onFailed(targets, does));
+    }
+
+    /** Saving alone is worth a plan only once. After that, the operator must see the obstacle. */
+    private List<PlannedStep> savingOnce() {
+        return failed.stream().allMatch(each -> each.isRecorded() && !each.mayRecover())
+                ? List.of()
+                : saving();
     }
 
     /**
@@ -128,33 +144,38 @@ record VolumeRepairs(List<FailedVolume> failed, Observation now, History history
     }
 
     /** One step for each volume. The stop of its node remounts a volume too. */
-    private List<PlannedStep> repairing(boolean mayRetire) {
+    private List<PlannedStep> repairing() {
         List<PlannedStep> steps = new ArrayList<>();
         for (FailedVolume each : failed) {
-            if (each.mayRecover() && !each.isOnNodeToStop()) {
+            if (!each.mayRecover()) {
+                String does = "detach and retire the failed volume of %s";
+                steps.add(
+                        mustBeRetiredFirst(each) ? 0 : steps.size(),
+                        Action.RETIRE_FAILED.onFailed(List.of(each), does));
+            } else if (!each.isOnNodeToStop()) {
                 steps.add(
                         Action.REMOUNT_FAILED.onFailed(List.of(each), "remount the volume of %s"));
-            } else if (!each.mayRecover()
-                    && mayRetire) { // A new node could attach a volume that no running node holds,
-                // so that goes first.
-                boolean isUrgent = each.node().isEmpty() && !history.stuck().contains(each.id());
-                steps.add(
-                        isUrgent ? 0 : steps.size(),
-                        Action.RETIRE_FAILED.onFailed(
-                                List.of(each), "detach and retire the failed volume of %s"));
             }
         }
         return steps;
     }
 
-    private Optional<PlannedStep> saving() {
-        List<FailedVolume> targets = failed.stream().filter(this::needsSnapshot).toList();
-        if (targets.isEmpty()) {
-            return Optional.empty();
-        }
-        String volumes = targets.size() == 1 ? "volume" : "volumes";
-        String does = "snapshot the failed " + volumes + " of %s, and all others";
-        return Optional.of(Action.SAVE_FAILED.onFailed(targets, does));
+    /** A new node could attach a volume that no running node holds. */
+    private boolean mustBeRetiredFirst(FailedVolume volume) {
+        return volume.node().isEmpty() && !history.stuck().contains(volume.id());
+    }
+
+    private List<PlannedStep> remounting() {
+        return repairing().stream().filter(step -> step.action() == Action.REMOUNT_FAILED).toList();
+    }
+
+    private List<PlannedStep> stopping() {
+        return PlannedStep.stopping(now).stream().toList();
+    }
+
+    private List<PlannedStep> launching() {
+        PlannedStep launch = PlannedStep.launching(now.etcdNames(), now);
+        return launch.zones().isEmpty() ? List.of() : List.of(launch);
     }
 
     /** Why the members cannot be stopped as they are. */

@@ -28,7 +28,7 @@ record FailedElection(String etcd, List<String> survivors, List<String> voters, 
         List<String> reached = now.reachable().stream().map(Node::id).toList();
         return !now.serves(etcd)
                 && reached.containsAll(voters)
-                && new Causes(now, false).of(etcd).stream().allMatch(each -> isOfData(each, now));
+                && Causes.in(now).of(etcd).stream().allMatch(each -> isOfData(each, now));
     }
 
     private boolean isOfData(MemberHealth.Finding found, Observation now) {

@@ -76,7 +76,7 @@ final class MemberWaits {
         this.progress = progress;
         Observation first = seen.now();
 
-        for (Finding found : new Causes(first, false).findings()) {
+        for (Finding found : Causes.in(first).findings()) {
             if (first.serves(found.etcd()) && found.cause().mayPass()) {
                 outBefore.add(Member.of(found.etcd(), found.node(), first));
             }
@@ -167,7 +167,7 @@ final class MemberWaits {
         if (dispute.isPresent()) {
             throw new Halt(ProblemCode.MEMBERS_DISAGREE, dispute.get());
         }
-        List<Finding> findings = new Causes(now, false).of(etcd);
+        List<Finding> findings = Causes.in(now).of(etcd);
         List<String> left = new ArrayList<>(now.nodeIds());
         left.removeIf(
                 node -> !awaited.contains(node) && !now.holders(now.etcd(etcd)).contains(node));

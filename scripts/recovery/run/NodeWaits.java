@@ -83,8 +83,9 @@ record NodeWaits(Watch seen, NodeActions nodes, Progress progress) {
     }
 
     private static Optional<Finding> finding(String etcd, Node node, Observation now) {
-        return new Causes(now, false)
-                .of(etcd).stream().filter(found -> found.node().equals(node.id())).findFirst();
+        return Causes.in(now).of(etcd).stream()
+                .filter(found -> found.node().equals(node.id()))
+                .findFirst();
     }
 
     private static String sentence(Finding found) {

@@ -7,8 +7,6 @@ import cluster.Reason;
 import cluster.Volume;
 import cluster.VolumeHealth;
 
-import image.DatabaseFile.Alarm;
-
 import report.Launcher;
 
 import scripts.recovery.state.MemberHealth.Finding;
@@ -21,34 +19,49 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Why members do not work, and what will stop them soon. */
-public final class Causes {
-    private final List<Finding> findings = new ArrayList<>();
-    private final List<Problem> warnings = new ArrayList<>();
-
-    /**
-     * @param isRecovering whether steps are planned, which stop pods and wait for volumes on
-     *     purpose
-     */
-    public Causes(Observation now, boolean isRecovering) {
+/**
+ * Why members do not work, and what will stop them soon. {@link MemberHealth} judges one member,
+ * and this adds what only the whole etcd cluster shows.
+ *
+ * @param findings the one to act on first
+ */
+public record Causes(List<Finding> findings, List<Problem> warnings) {
+    /** The findings are in the order of {@link Cause}. */
+    public static Causes in(Observation now) {
+        List<Finding> findings = new ArrayList<>();
+        List<Problem> warnings = new ArrayList<>();
         FailedVolume.in(now).forEach(failed -> findings.add(failed.finding()));
         for (EtcdCluster etcd : now.etcds()) {
+            List<MemberHealth> members = members(etcd, now);
+            members.forEach(member -> faultOf(member, now).ifPresent(findings::add));
+            boolean isAnyDamaged =
+                    findings.stream().anyMatch(found -> found.cause() == Cause.DAMAGED);
+            findings.addAll(ofWaitingMembers(etcd, members, isAnyDamaged, now));
+            findings.addAll(deniedAttachments(etcd, now));
+
             warnings.addAll(outdatedStatuses(etcd, now));
             warnings.addAll(VolumeHealth.degraded(etcd, now.facts()));
             warnings.addAll(strangers(now.commits(etcd.etcd())));
-            List<MemberHealth> members = members(etcd, now);
-            diagnose(etcd, members, now);
-            findings.addAll(deniedAttachments(etcd, now));
-            if (!concern(etcd)) {
+            if (findings.stream().noneMatch(found -> found.etcd().equals(etcd.etcd()))) {
                 members.forEach(member -> warnings.addAll(member.warnings()));
             }
         }
-        if (isRecovering) {
-            findings.removeIf(found -> found.cause().mayPass() && isPartOfRecovery(found, now));
-        }
-        findings.sort(
-                Comparator.comparing((Finding found) -> isRecovering && found.cause().mayPass())
-                        .thenComparing(Finding::cause));
+        findings.sort(Comparator.comparing(Finding::cause));
+        return new Causes(findings, warnings);
+    }
+
+    /**
+     * For a plan whose steps stop pods and wait for volumes on purpose. What that explains is left
+     * out, and the other causes that may pass come last.
+     */
+    public static Causes duringRecovery(Observation now) {
+        Causes all = in(now);
+        List<Finding> findings =
+                all.findings.stream()
+                        .filter(found -> !found.cause().mayPass() || !isPartOfRecovery(found, now))
+                        .sorted(Comparator.comparing(found -> found.cause().mayPass()))
+                        .toList();
+        return new Causes(findings, all.warnings);
     }
 
     /** Whether it may only follow from the lost quorum, or from what the recovery has stopped. */
@@ -67,6 +80,7 @@ public final class Causes {
         return !isOwnFault || isStopped;
     }
 
+    /** Those whose volume works, on a node that has answered. */
     private static List<MemberHealth> members(EtcdCluster etcd, Observation now) {
         List<MemberHealth> members = new ArrayList<>();
         for (EtcdCluster.Member member : etcd.members()) {
@@ -79,6 +93,55 @@ public final class Causes {
                     .ifPresent(members::add);
         }
         return members;
+    }
+
+    /** Empty if the member serves, is empty, or may only be waiting for the others. */
+    private static Optional<Finding> faultOf(MemberHealth member, Observation now) {
+        String etcd = member.etcd();
+        Optional<Finding> own = member.ownFault();
+        if (own.isPresent()) {
+            return own;
+        }
+        if (MemberDisk.names(now.unfit(etcd)).contains(member.member())) {
+            return Optional.of(member.unfit(now.quorumToken(etcd).orElse("")));
+        }
+        boolean shouldRun = !member.node().volume(member.volume()).isEmpty();
+        return shouldRun && !member.seen().runs()
+                ? Optional.of(member.unexplained())
+                : Optional.empty();
+    }
+
+    /**
+     * For the members that run without a fault, and do not serve. One that only lacks a quorum,
+     * because of the others, gets no finding.
+     *
+     * @param isAnyDamaged if so, that explains the alarm CORRUPT, which stops all members
+     */
+    private static List<Finding> ofWaitingMembers(
+            EtcdCluster etcd, List<MemberHealth> members, boolean isAnyDamaged, Observation now) {
+        List<MemberHealth> waiting =
+                members.stream()
+                        .filter(member -> member.seen().runs() && !member.seen().serves())
+                        .filter(member -> faultOf(member, now).isEmpty())
+                        .toList();
+        List<String> names = waiting.stream().map(MemberHealth::member).toList();
+        List<MemberDisk> voters =
+                now.disks(
+                        etcd.etcd(),
+                        disk -> disk.serves(etcd.etcd()) || names.contains(disk.member()));
+        Commits commits = now.commits(etcd.etcd());
+        if (commits.canElect(voters)) {
+            int peers = etcd.members().size() - 1;
+            int down = etcd.members().size() - voters.size();
+            return commits.isCorrupt() && isAnyDamaged
+                    ? List.of()
+                    : waiting.stream().map(member -> member.isolation(peers, down)).toList();
+        }
+        if (commits.hasQuorum() || commits.strangers().isEmpty()) {
+            return List.of();
+        }
+        String evidence = "etcd lists " + commits.strangers().getFirst().description() + ".";
+        return waiting.stream().map(member -> member.finding(Cause.STRANGER, evidence)).toList();
     }
 
     /** The volumes that EC2 reports as impaired, although their nodes can use them. */
@@ -121,43 +184,6 @@ public final class Causes {
         return denied;
     }
 
-    /** A member that only lacks a quorum, because of the others, gets no finding. */
-    private void diagnose(EtcdCluster etcd, List<MemberHealth> members, Observation now) {
-        List<MemberHealth> waiting = new ArrayList<>();
-        List<String> unfit = MemberDisk.names(now.unfit(etcd.etcd()));
-        for (MemberHealth member : members) {
-            Optional<Finding> fault = member.ownFault();
-            Node node = member.node();
-            if (fault.isPresent()) {
-                findings.add(fault.get());
-            } else if (unfit.contains(member.member())) {
-                findings.add(member.unfit(now.quorumToken(etcd.etcd()).orElse("")));
-            } else if (!node.member(etcd.etcd()).runs()
-                    && !node.volume(member.volume()).isEmpty()) {
-                findings.add(member.unexplained());
-            } else if (node.member(etcd.etcd()).runs() && !node.member(etcd.etcd()).serves()) {
-                waiting.add(member);
-            }
-        }
-        Commits commits = now.commits(etcd.etcd());
-        boolean isExplained =
-                commits.hasAlarm(Alarm.CORRUPT)
-                        && findings.stream().anyMatch(f -> f.cause() == Cause.DAMAGED);
-        List<String> running = waiting.stream().map(MemberHealth::member).toList();
-        List<MemberDisk> voters = new ArrayList<>(now.disks(etcd.etcd()));
-        voters.removeIf(disk -> !disk.serves(etcd.etcd()) && !running.contains(disk.member()));
-        if (commits.canElect(voters)) {
-            int peers = etcd.members().size() - 1;
-            int down = etcd.members().size() - voters.size();
-            waiting.stream()
-                    .filter(any -> !isExplained)
-                    .forEach(member -> findings.add(member.isolation(peers, down)));
-        } else if (!commits.hasQuorum() && !commits.strangers().isEmpty()) {
-            String evidence = "etcd lists " + commits.strangers().get(0).description() + ".";
-            waiting.forEach(member -> findings.add(member.finding(Cause.STRANGER, evidence)));
-        }
-    }
-
     /** While a quorum commits, such a member only brings the next outage closer. */
     private static List<Problem> strangers(Commits commits) {
         List<Peer> found = commits.hasQuorum() ? commits.strangers() : List.of();
@@ -171,10 +197,6 @@ public final class Causes {
                                         + ", which kops does not know.",
                                 "See runbooks/restore-troubleshooting.md, An unknown member"))
                 .toList();
-    }
-
-    public List<Finding> findings() {
-        return findings;
     }
 
     public List<Finding> of(String etcd) {

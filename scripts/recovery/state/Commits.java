@@ -41,7 +41,7 @@ public record Commits(EtcdCluster etcd, Observation now) {
         return hasAlarm(Alarm.CORRUPT);
     }
 
-    boolean hasAlarm(Alarm alarm) {
+    private boolean hasAlarm(Alarm alarm) {
         return now.nodes().stream()
                 .anyMatch(node ->
                         node.member(name())

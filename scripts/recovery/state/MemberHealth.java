@@ -42,7 +42,7 @@ public record MemberHealth(String etcd, String member, Node node, Volume volume)
         }
     }
 
-    private NodeMember seen() {
+    NodeMember seen() {
         return node.member(etcd);
     }
 

@@ -501,7 +501,7 @@ public record Observation(
     public List<String> voters(String etcd) {
         List<String> voters = new ArrayList<>(holders(etcd(etcd)));
         boolean expectsPods = serves(etcd) && !record.of(etcd).isStopped();
-        for (MemberHealth.Finding found : new Causes(this, false).of(etcd)) {
+        for (MemberHealth.Finding found : Causes.in(this).of(etcd)) {
             boolean isOff = found.cause() == Cause.POD_NOT_RUNNING && expectsPods;
             // The alarm CORRUPT can name any member, or all. Their hashes decide.
             boolean isOnlyNamed =
