@@ -344,7 +344,7 @@ public record RecoveryPlan(
             if (step instanceof NodeStep onNodes) {
                 lines.add(lines.size() + " " + onNodes.words() + onNodes.etcds());
             } else if (step instanceof CommandStep.Change change) {
-                lines.add(lines.size() + " " + change.words() + List.of());
+                lines.add(lines.size() + " " + change.words());
             }
         }
         strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
@@ -356,6 +356,7 @@ public record RecoveryPlan(
                 .flatMap(other -> other.rebuilds().stream())
                 .forEach(rebuild -> lines.add("or " + rebuild.key() + " " + rebuild.loss()));
         // Another fault can make the same steps stop the API, which the reviewed plan did not say.
+        // A switch always does, and keeps its id once it has.
         if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
                 && downtime().stopsApi()) {
             lines.add("stops the API");

@@ -228,8 +228,6 @@ public record Advice(
             outcome = Outcome.LOST;
         }
         if (halt.code() == ProblemCode.MEMBERS_DISAGREE && !run.isApplying()) {
-            // Programs know this state by the older code and outcome.
-            report.add(Problem.error(ProblemCode.ETCD_SILENT, "", halt.getMessage()));
             outcome = Outcome.DEGRADED;
         }
         if (run.isApplying() || halt.code() == ProblemCode.LOSS_NOT_CONFIRMED) {
