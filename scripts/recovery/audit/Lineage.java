@@ -86,15 +86,17 @@ record Lineage(List<DataCopy> copies, int quorum) {
 
     /** The members' own volumes decide, and then the last writes. */
     private boolean follows(Lineage other) {
-        boolean isOnVolumes =
-                hasQuorumOfVolumes()
-                        || other.hasQuorumOfVolumes()
-                        || hasReplacedOnVolume(other)
-                        || other.hasReplacedOnVolume(this);
-        if (!isOnVolumes && (isWrittenAfter(other) || other.isWrittenAfter(this))) {
-            return isWrittenAfter(other);
-        }
-        return succeeds(other);
+        boolean areDated = isWrittenAfter(other) || other.isWrittenAfter(this);
+        return areDated && !areOrderedByVolumes(other) ? isWrittenAfter(other) : succeeds(other);
+    }
+
+    private boolean areOrderedByVolumes(Lineage other) {
+        return followsOnVolumes(other) || other.followsOnVolumes(this);
+    }
+
+    /** A quorum of volumes outranks a replacement on one of them. */
+    private boolean followsOnVolumes(Lineage other) {
+        return hasQuorumOfVolumes() || !other.hasQuorumOfVolumes() && hasReplacedOnVolume(other);
     }
 
     private boolean isWrittenAfter(Lineage other) {
@@ -108,11 +110,8 @@ record Lineage(List<DataCopy> copies, int quorum) {
     }
 
     private boolean succeeds(Lineage other) {
-        if (hasQuorumOfVolumes() || other.hasQuorumOfVolumes()) {
-            return hasQuorumOfVolumes();
-        }
-        if (hasReplacedOnVolume(other) || other.hasReplacedOnVolume(this)) {
-            return hasReplacedOnVolume(other);
+        if (areOrderedByVolumes(other)) {
+            return followsOnVolumes(other);
         }
         boolean isOtherOurs = other.createdAt().isAfter(Instant.MIN);
         // etcd-manager backs up a cluster as soon as it has created it.

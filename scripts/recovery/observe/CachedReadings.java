@@ -12,6 +12,8 @@ import image.Inspection;
 import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
+import image.Revisions;
+import image.Revisions.Revision;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads backups, snapshots and the nodes' programs when the planner first asks for them. */
 public final class CachedReadings implements Readings {
@@ -47,6 +50,9 @@ public final class CachedReadings implements Readings {
     private final Map<String, Optional<KeyCopy>> served = new HashMap<>();
 
     private final Map<Path, Position> positions = new HashMap<>();
+    private final Once<Optional<KubeSystem>> namespaces = new Once<>();
+    private final Once<KeyCopy> keyCopies = new Once<>();
+    private final Map<KeyCopy, Once<Boolean>> gaps = new HashMap<>();
     private final Connection connection;
     private final NodeQueries nodes;
     private final Databases databases;
@@ -114,12 +120,14 @@ public final class CachedReadings implements Readings {
 
     @Override
     public Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
-        return databases.kubeSystem(copy);
+        return namespaces.get(copy.path().toString(), () -> Databases.read(copy, KubeSystem::in));
     }
 
     @Override
     public KeyCopy keyCopy(LocalCopy copy) throws Halt, UnusableCopy {
-        return databases.keyCopy(copy);
+        return keyCopies.get(
+                copy.path().toString(),
+                () -> replay(copy, new KeyCopy()).endingAt(copy.contents().revision()));
     }
 
     @Override
@@ -136,7 +144,22 @@ public final class CachedReadings implements Readings {
 
     @Override
     public boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy {
-        return databases.lacksKeys(restored, replaced);
+        return gaps.computeIfAbsent(restored, any -> new Once<>())
+                .get(
+                        replaced.path().toString(),
+                        () ->
+                                replay(replaced, restored.comparison())
+                                        .showsMissingKeys(keyCopy(replaced)));
+    }
+
+    private static <T extends Consumer<Revision>> T replay(LocalCopy copy, T listener)
+            throws Halt, UnusableCopy {
+        return Databases.read(
+                copy,
+                database -> {
+                    Revisions.read(database, listener);
+                    return listener;
+                });
     }
 
     @Override

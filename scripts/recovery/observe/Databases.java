@@ -13,11 +13,7 @@ import etcd.PrivateFolder;
 import image.Copy;
 import image.Flaw;
 import image.Inspected;
-import image.KeyCopy;
-import image.KubeSystem;
 import image.PackedDatabase;
-import image.Revisions;
-import image.Revisions.Revision;
 import image.SnapshotReader;
 
 import report.Console;
@@ -38,7 +34,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -59,10 +54,7 @@ public final class Databases implements AutoCloseable {
     private final Connection connection;
     private final Console console;
     private final Once<LocalCopy> copies = new Once<>();
-    private final Once<Optional<KubeSystem>> namespaces = new Once<>();
     private final Map<Optional<Path>, Once<Readings.Salvaged>> salvagedByBase = new HashMap<>();
-    private final Once<KeyCopy> keyCopies = new Once<>();
-    private final Map<KeyCopy, Once<Boolean>> gaps = new HashMap<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
     private final Handover handover;
@@ -175,36 +167,6 @@ public final class Databases implements AutoCloseable {
                 throw ReadFailures.ofThisMachine(location, e);
             }
         };
-    }
-
-    /** Empty if the database does not have the namespace. */
-    Optional<KubeSystem> kubeSystem(LocalCopy copy) throws Halt, UnusableCopy {
-        return namespaces.get(copy.path().toString(), () -> read(copy, KubeSystem::in));
-    }
-
-    KeyCopy keyCopy(LocalCopy copy) throws Halt, UnusableCopy {
-        return keyCopies.get(
-                copy.path().toString(),
-                () -> replay(copy, new KeyCopy()).endingAt(copy.contents().revision()));
-    }
-
-    boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy {
-        return gaps.computeIfAbsent(restored, any -> new Once<>())
-                .get(
-                        replaced.path().toString(),
-                        () ->
-                                replay(replaced, restored.comparison())
-                                        .showsMissingKeys(keyCopy(replaced)));
-    }
-
-    private static <T extends Consumer<Revision>> T replay(LocalCopy copy, T listener)
-            throws Halt, UnusableCopy {
-        return read(
-                copy,
-                database -> {
-                    Revisions.read(database, listener);
-                    return listener;
-                });
     }
 
     static <T> T read(LocalCopy copy, Query<T> query) throws Halt, UnusableCopy {

@@ -9,7 +9,6 @@ import cluster.StoredKeys;
 import cluster.Writes;
 
 import image.Copy;
-import image.DatabaseFile;
 import image.FilePlace;
 import image.Flaw;
 import image.Inspected;
@@ -38,28 +37,18 @@ import java.util.Optional;
 final class KeptReadings {
     private static final String SNAPSHOTS = "snapshots";
 
-    // These have only the types that JSON has. Null stands for "none".
-    private record OfCopy(String version, long bytes, DatabaseFile contents) {
-        static OfCopy of(LocalCopy copy) {
-            return new OfCopy(copy.version(), copy.bytes(), copy.contents());
-        }
-
-        LocalCopy at(Optional<Path> files) {
-            return new LocalCopy(files.orElseThrow(), version, bytes, contents);
-        }
-    }
-
     private record OfSalvage(
-            OfCopy copy, RaftPosition end, long commit, long writes, boolean isWhole) {}
+            LocalCopy copy, RaftPosition end, long commit, long writes, boolean isWhole) {}
 
+    /** A {@link Copy}, with the parts of its {@link Writes} that outlast a run. */
     private record OfFolder(
             String folder,
             String token,
-            String movedAt,
-            String writtenAt,
+            Optional<Instant> movedAt,
+            Optional<Instant> writtenAt,
             Member data,
             String database,
-            StoredKeys keys,
+            Optional<StoredKeys> keys,
             List<Writes.Reading> records,
             List<LoggedEntry> wal,
             FilePlace place) {
@@ -67,11 +56,11 @@ final class KeptReadings {
             return new OfFolder(
                     copy.folder(),
                     copy.token(),
-                    copy.movedAt().map(Instant::toString).orElse(null),
-                    copy.writtenAt().map(Instant::toString).orElse(null),
+                    copy.movedAt(),
+                    copy.writtenAt(),
                     copy.data(),
                     copy.database(),
-                    copy.writes().keys().orElse(null),
+                    copy.writes().keys(),
                     copy.writes().readings(),
                     copy.writes().wal(),
                     copy.place());
@@ -81,13 +70,13 @@ final class KeptReadings {
             return new Copy(
                     folder,
                     token,
-                    Optional.ofNullable(movedAt).map(Instant::parse),
-                    Optional.ofNullable(writtenAt).map(Instant::parse),
+                    movedAt,
+                    writtenAt,
                     data,
                     database,
-                    keys == null
-                            ? Writes.ofWal(wal)
-                            : Writes.ofDatabase(keys, records).withWal(wal),
+                    keys.map(stored -> Writes.ofDatabase(stored, records))
+                            .orElse(Writes.UNREAD)
+                            .withWal(wal),
                     place);
         }
     }
@@ -108,10 +97,13 @@ final class KeptReadings {
         if (key.isEmpty()) {
             return reading.read();
         }
-        Optional<Handover.Entry<OfCopy>> kept = handover.take(key.get(), OfCopy.class, databases);
+        Optional<Handover.Entry<LocalCopy>> kept =
+                handover.take(key.get(), LocalCopy.class, databases);
         LocalCopy copy =
-                kept.isPresent() ? kept.get().facts().at(kept.get().files()) : reading.read();
-        handover.put(key.get(), new Handover.Entry<>(OfCopy.of(copy), Optional.of(copy.path())));
+                kept.isPresent()
+                        ? kept.get().facts().movedTo(kept.get().files().orElseThrow())
+                        : reading.read();
+        handover.put(key.get(), new Handover.Entry<>(copy, Optional.of(copy.path())));
         keysOfCopies.put(copy.path(), key.get());
         return copy;
     }
@@ -135,7 +127,7 @@ final class KeptReadings {
         Optional<Handover.Entry<OfSalvage>> kept = handover.take(key, OfSalvage.class, databases);
         if (kept.isPresent()) {
             OfSalvage facts = kept.get().facts();
-            LocalCopy files = facts.copy.at(kept.get().files());
+            LocalCopy files = facts.copy.movedTo(kept.get().files().orElseThrow());
             try {
                 Position at = Salvaging.position(files, facts.end, facts.commit, base.isEmpty());
                 return new Readings.Salvaged(files, at, facts.writes, facts.isWhole);
@@ -147,11 +139,7 @@ final class KeptReadings {
         Position at = found.position();
         OfSalvage facts =
                 new OfSalvage(
-                        OfCopy.of(found.files()),
-                        at.end(),
-                        at.commit(),
-                        found.writes(),
-                        found.isWhole());
+                        found.files(), at.end(), at.commit(), found.writes(), found.isWhole());
         handover.put(key, new Handover.Entry<>(facts, Optional.of(found.files().path())));
         return found;
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 public record Forecast(RecoveryPlan plan, List<PlannedStep> steps) {
     /** Without a quorum of main, nothing uses the other etcd clusters. */
     public Downtime downtime() {
-        if (plan.now().asked().stream().noneMatch(node -> node.member("main").serves())) {
+        if (plan.now().commits("main").committingNodes().isEmpty()) {
             return Downtime.NONE;
         }
         List<String> quorums = plan.now().etcdNames().stream().filter(this::losesQuorum).toList();

@@ -10,8 +10,6 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
-import sets.RecoveryPoint.DataLoss;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -149,15 +147,8 @@ record FormerCluster(
     Rebuild restoring(DataCopy copy) {
         List<MemberDisk> used =
                 now.disks(etcd, disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY));
-        return new Rebuild(
-                etcd,
-                copy.origin(),
-                copy.data(),
-                List.of(),
-                MemberDisk.names(used),
-                DataLoss.ALL_SINCE_SNAPSHOT,
-                trashed.token(),
-                false);
+        return Rebuild.restoring(
+                etcd, copy.origin(), copy.data(), MemberDisk.names(used), trashed.token());
     }
 
     /** Plans the newest copy that the nodes can restore. */

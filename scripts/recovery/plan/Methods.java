@@ -2,7 +2,6 @@ package scripts.recovery.plan;
 
 import cluster.EtcdCluster;
 import cluster.OwnTags;
-import cluster.ProblemCode;
 import cluster.Snapshot;
 import cluster.SnapshotRecord;
 
@@ -124,11 +123,7 @@ final class Methods {
      */
     private Optional<RecoveryPoint.Source> setOfVolumeRestore() {
         boolean lacksNodes = !placement.absent().isEmpty() && !now.nodes().isEmpty();
-        boolean isReadable =
-                now.problems().stream()
-                        .noneMatch(problem ->
-                                problem.is(ProblemCode.DATA_UNREAD)
-                                        && problem.resource().isEmpty());
+        boolean isReadable = now.whySnapshotsAreUnread().isEmpty();
         // Those steps take a volume for blank only once they have read its snapshot.
         boolean hidesBlankVolume =
                 !planning.nodeReport(name).empty().isEmpty()
@@ -336,15 +331,7 @@ final class Methods {
 
     static Rebuild restoring(
             String etcd, Origin origin, Rebuild.Data data, List<MemberDisk> replaced) {
-        return new Rebuild(
-                etcd,
-                origin,
-                data,
-                List.of(),
-                MemberDisk.names(replaced),
-                DataLoss.ALL_SINCE_SNAPSHOT,
-                token(replaced),
-                false);
+        return Rebuild.restoring(etcd, origin, data, MemberDisk.names(replaced), token(replaced));
     }
 
     private Rebuild rejoining(Selection selection) {

@@ -28,9 +28,17 @@ import java.util.stream.Stream;
 /** Finds the recovery points from which an etcd cluster can be rebuilt, and gets their data. */
 public record RebuildSources(Readings readings) {
     static Optional<Rebuild.Data> backup(String etcd, String name, Observation now) {
+        return urlOf(etcd, name, now).flatMap(any -> new Inventory(etcd, now).dataOfBackup(name));
+    }
+
+    /** The URL of a backup's folder, or of its kept copy if etcd-manager has deleted it. */
+    public static Optional<String> urlOf(String etcd, String backup, Observation now) {
         return now.store(etcd)
-                .flatMap(store -> storedAs(store, name))
-                .flatMap(any -> new Inventory(etcd, now).dataOfBackup(name));
+                .flatMap(store ->
+                        Stream.of(backup, BackupStore.KEPT + backup)
+                                .filter(store.backups()::contains)
+                                .findFirst()
+                                .map(found -> store.url() + "/" + found));
     }
 
     Knowledge knowledge(List<DataCopy> read, List<ListedCopy> signs, Observation now) {
@@ -40,14 +48,6 @@ public record RebuildSources(Readings readings) {
                 readings.failures(),
                 readings.areSnapshotsRefused(),
                 now.record().confirmation().risks());
-    }
-
-    /** The URL of a backup, or of its kept copy if etcd-manager has deleted it. */
-    private static Optional<String> storedAs(BackupStore store, String name) {
-        return Stream.of(name, BackupStore.KEPT + name)
-                .filter(store.backups()::contains)
-                .findFirst()
-                .map(found -> store.url() + "/" + found);
     }
 
     /** Empty if the snapshot cannot be read. */
@@ -83,11 +83,6 @@ public record RebuildSources(Readings readings) {
                 ? Optional.empty()
                 : Optional.of(
                         salvage(etcd, disk.get(), disk.get().token(), salvage.base(), now).files());
-    }
-
-    /** The URL of a backup's folder. */
-    public static Optional<String> urlOf(String etcd, String backup, Observation now) {
-        return now.store(etcd).flatMap(store -> storedAs(store, backup));
     }
 
     /** For a rebuild from a member's files. */
@@ -132,10 +127,7 @@ public record RebuildSources(Readings readings) {
     LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt, UnusableCopy {
         String location = data.location();
         if (data.isInS3()) {
-            return readings.backup(
-                    now.store(etcd)
-                            .flatMap(store -> storedAs(store, data.name()))
-                            .orElse(location));
+            return readings.backup(urlOf(etcd, data.name(), now).orElse(location));
         }
         return readings.member(contentsOf(location, now));
     }

@@ -356,7 +356,7 @@ public record RecoveryPlan(
                 .flatMap(other -> other.rebuilds().stream())
                 .forEach(rebuild -> lines.add("or " + rebuild.key() + " " + rebuild.loss()));
         // Another fault can make the same steps stop the API, which the reviewed plan did not say.
-        // A switch always does, and keeps its id once it has.
+        // A switch always stops it, so that plan keeps its id when the API goes down.
         if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
                 && downtime().stopsApi()) {
             lines.add("stops the API");

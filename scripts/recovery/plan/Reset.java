@@ -224,7 +224,7 @@ record Reset(Trashcans trashcans, Optional<KeyCopy> partial, List<String> olderC
     }
 
     private static Optional<Node> answering(Observation now) {
-        return now.nodes().stream().filter(node -> node.member(ETCD).serves()).findFirst();
+        return now.servingNodes(ETCD).stream().findFirst();
     }
 
     /** A member counts as serving only if it has reported them. */

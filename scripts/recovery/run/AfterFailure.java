@@ -68,7 +68,7 @@ record AfterFailure(
 
     private void take(String label, PlannedStep step) throws Halt {
         seen.beginStep();
-        progress.unplanned(label, step, actions.of(step));
+        progress.run(label, step, actions.of(step));
         seen.took(step);
         journal.save();
         observe.run();

@@ -215,7 +215,6 @@ final class Closing {
     }
 
     private void warn(String summary) {
-        String code = ProblemCode.STEP_FAILED.word();
-        seen.record().followUp(new Problem(code, Problem.Severity.WARNING, "", summary, ""));
+        seen.record().followUp(Problem.warning(ProblemCode.STEP_FAILED, "", summary, ""));
     }
 }

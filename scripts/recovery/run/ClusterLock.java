@@ -3,6 +3,7 @@ package scripts.recovery.run;
 import cluster.ProblemCode;
 
 import process.Clock;
+import process.Daemon;
 
 import report.TimeText;
 
@@ -39,19 +40,13 @@ final class ClusterLock implements AutoCloseable {
     private final NodeLocks nodes;
     private final Clock clock;
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(ClusterLock::daemon);
+            Executors.newSingleThreadScheduledExecutor(task -> Daemon.of("recover-lock", task));
     private volatile List<String> held = List.of();
 
     ClusterLock(MachineLock local, NodeLocks nodes, Clock clock) {
         this.local = local;
         this.nodes = nodes;
         this.clock = clock;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "recover-lock");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Takes nothing, so that a plan can say who is running. */

@@ -48,7 +48,7 @@ record FailedVolumeActions(
 
     /** Returns the name of the snapshot set, if it has started. */
     Optional<String> snapshot(List<FailedVolume> targets) throws Halt {
-        Optional<String> set = startSet();
+        Optional<String> set = volumes.tryStartingSet(List.of());
         String name = set.orElse(VolumeRepair.NO_SET);
         targets.forEach(failed -> record(failed, failed.repair().savedIn(name)));
         return set;
@@ -61,16 +61,6 @@ record FailedVolumeActions(
         } catch (Halt unsaved) {
             progress.haltIfInterrupted();
             progress.detail("Continuing without this copy: " + unsaved.getMessage());
-        }
-    }
-
-    private Optional<String> startSet() throws Halt {
-        try {
-            return Optional.of(volumes.startSet(List.of()).runId());
-        } catch (Halt failed) {
-            progress.haltIfInterrupted();
-            progress.detail("Continuing without these snapshots: " + failed.getMessage());
-            return Optional.empty();
         }
     }
 

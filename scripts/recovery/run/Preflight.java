@@ -5,7 +5,6 @@ import aws.AwsFailure;
 import cluster.EtcdCluster;
 import cluster.OwnTags;
 import cluster.PlannedChange;
-import cluster.Problem;
 import cluster.ProblemCode;
 import cluster.Volume;
 
@@ -251,14 +250,8 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     /** A plan that needs the data of an unreadable snapshot ends with a question instead. */
     private Check snapshotReads() {
-        List<String> failures = new ArrayList<>();
-        for (Problem problem : now().problems()) {
-            if (problem.code().equals(ProblemCode.DATA_UNREAD.word())
-                    && problem.resource().isEmpty()) {
-                failures.add(problem.summary());
-            }
-        }
-        return new Check("snapshot reads", failures, Remedy.of(UnreadVolumes.PERMISSIONS), false);
+        Remedy hint = Remedy.of(UnreadVolumes.PERMISSIONS);
+        return new Check("snapshot reads", now().whySnapshotsAreUnread(), hint, false);
     }
 
     private Check volumes() {
@@ -439,7 +432,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         List<String> summaries = new ArrayList<>();
         for (ProblemCode code : codes) {
             now.problems().stream()
-                    .filter(problem -> problem.code().equals(code.word()))
+                    .filter(problem -> problem.is(code))
                     .forEach(problem -> summaries.add(problem.summary()));
         }
         return summaries;

@@ -59,12 +59,7 @@ public final class Progress {
         run("Step " + number + "/" + (number + later), step, work);
     }
 
-    /** A step after a failure. */
-    void unplanned(String label, PlannedStep step, Work work) throws Halt {
-        run(label, step, work);
-    }
-
-    private void run(String label, PlannedStep step, Work work) throws Halt {
+    void run(String label, PlannedStep step, Work work) throws Halt {
         String does = step.does();
         haltIfInterrupted();
         Instant start = stop.clock().instant();

@@ -87,12 +87,7 @@ final class SafetySnapshots {
         boolean wasSaved =
                 seen.plan().strategy().plans(etcd, r -> seen.record().hasCopied(r.key()));
         if (wasSaved && isDue(withData(etcd))) {
-            try {
-                volumes.startSet(List.of(etcd));
-            } catch (Halt failed) {
-                progress.haltIfInterrupted();
-                progress.detail("Continuing without these snapshots: " + failed.getMessage());
-            }
+            volumes.tryStartingSet(List.of(etcd));
         }
     }
 

@@ -147,6 +147,17 @@ public final class VolumeActions {
         return report;
     }
 
+    /** The same for snapshots without which the recovery goes on. Returns the name of the set. */
+    Optional<String> tryStartingSet(List<String> etcds) throws Halt {
+        try {
+            return Optional.of(startSet(etcds).runId());
+        } catch (Halt failed) {
+            progress.haltIfInterrupted();
+            progress.detail("Continuing without these snapshots: " + failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
     SnapshotWaits waits() {
         return new SnapshotWaits(tools, seen, progress);
     }

@@ -21,7 +21,7 @@ public record Commits(EtcdCluster etcd, Observation now) {
     }
 
     private List<Node> committing() {
-        return now.nodes().stream().filter(node -> node.member(name()).serves()).toList();
+        return now.servingNodes(name());
     }
 
     public boolean hasQuorum() {

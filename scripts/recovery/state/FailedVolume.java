@@ -127,19 +127,15 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
 
     /** A member that was wiped can have given a stale one the quorum. */
     public boolean mayBeAheadOfQuorum() {
-        boolean hasNewMember = serving().stream().anyMatch(this::hasJoinedLately);
+        boolean hasNewMember = now.servingNodes(etcd).stream().anyMatch(this::hasJoinedLately);
         return !Observation.isExpendable(etcd)
                 && !commits()
                 && (hasNewMember || isLeftBehindByRemount() || isDisplacedBySpare());
     }
 
-    private List<Node> serving() {
-        return now.nodes().stream().filter(node -> node.member(etcd).serves()).toList();
-    }
-
     /** Otherwise every cluster that has ever replaced a member would wait for a snapshot. */
     private boolean hasJoinedLately(Node node) {
-        return Comparison.lateJoin(etcd, node, serving())
+        return Comparison.lateJoin(etcd, node, now.servingNodes(etcd))
                 .map(joined -> joined.plus(ClusterIdentity.KEPT_AFTER))
                 .filter(end -> node.machine().shows(machine -> end.isAfter(machine.time())))
                 .isPresent();
@@ -249,7 +245,7 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         boolean isUnknown =
                 !Observation.isExpendable(etcd)
                         && !commits()
-                        && Comparison.lacksJoinTime(etcd, serving());
+                        && Comparison.lacksJoinTime(etcd, now.servingNodes(etcd));
         return isUnknown
                 ? " The nodes do not show when the serving members joined. If one has lost its data lately, this volume may have later writes."
                 : "";

@@ -6,6 +6,7 @@ import cluster.Facts;
 import cluster.Generation;
 import cluster.Instance;
 import cluster.Problem;
+import cluster.ProblemCode;
 import cluster.QuorumJudgement;
 import cluster.Volume;
 import cluster.VolumeHealth;
@@ -241,6 +242,15 @@ public record Observation(
         return unread;
     }
 
+    /** Why no snapshot could be read. Empty if the failures concern only single ones. */
+    public List<String> whySnapshotsAreUnread() {
+        return problems.stream()
+                .filter(problem ->
+                        problem.is(ProblemCode.DATA_UNREAD) && problem.resource().isEmpty())
+                .map(Problem::summary)
+                .toList();
+    }
+
     /** The highest revision that a member reports. */
     public OptionalLong revision(String etcd) {
         return nodes.stream().flatMapToLong(node -> node.member(etcd).revision().stream()).max();
@@ -313,15 +323,16 @@ public record Observation(
     }
 
     /** The nodes on which etcd commits. */
+    public List<Node> servingNodes(String etcd) {
+        return nodes.stream().filter(node -> node.member(etcd).serves()).toList();
+    }
+
     public List<String> serving(EtcdCluster etcd) {
-        return nodes.stream()
-                .filter(node -> node.member(etcd.etcd()).serves())
-                .map(Node::id)
-                .toList();
+        return servingNodes(etcd.etcd()).stream().map(Node::id).toList();
     }
 
     public boolean serves(String etcd) {
-        return nodes.stream().anyMatch(node -> node.member(etcd).serves());
+        return !servingNodes(etcd).isEmpty();
     }
 
     /** The nodes that answered, and do not run the etcd-manager of this etcd cluster. */
@@ -544,7 +555,7 @@ public record Observation(
 
     /** Whether several members serve, and it is unknown whether they have the same data. */
     public boolean lacksComparison(String etcd) {
-        List<Node> serving = nodes.stream().filter(node -> node.member(etcd).serves()).toList();
+        List<Node> serving = servingNodes(etcd);
         return serving.size() > 1
                 && !(comparisons.containsKey(etcd) && comparisons.get(etcd).covers(serving));
     }

@@ -78,6 +78,13 @@ public record Rebuild(
                 etcd, origin, Data.CURRENT, List.of(), damaged, DataLoss.NONE, "", false);
     }
 
+    /** From a stored copy, so that no member keeps its data. */
+    public static Rebuild restoring(
+            String etcd, Origin origin, Data data, List<String> replaced, String token) {
+        return new Rebuild(
+                etcd, origin, data, List.of(), replaced, DataLoss.ALL_SINCE_SNAPSHOT, token, false);
+    }
+
     public Rebuild with(DataLoss other) {
         return new Rebuild(etcd, origin, data, survivors, discarded, other, token, isGoBack);
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The warnings and errors since a member's latest start, oldest first, from {@code latest_start} in
@@ -88,15 +89,21 @@ public final class StartLog {
 
     /** Without the time, the level and the source file. */
     private static String message(String line) {
-        if (!line.startsWith("{")) {
-            return KLOG_HEADER.matcher(line).replaceFirst("");
-        }
+        return line.startsWith("{")
+                ? messageInJson(line).orElseGet(() -> line.replaceFirst("^.*?\"msg\":", ""))
+                : KLOG_HEADER.matcher(line).replaceFirst("");
+    }
+
+    /** The message and the error of a line that etcd has logged. Empty if the line is cut off. */
+    public static Optional<String> messageInJson(String line) {
         try {
             JsonNode entry = JSON.readTree(line);
-            String error = entry.has("error") ? ": " + entry.get("error").asString("") : "";
-            return entry.path("msg").asString("") + error;
-        } catch (JacksonException cut) {
-            return line.replaceFirst("^.*?\"msg\":", "");
+            return Stream.of("msg", "error")
+                    .map(field -> entry.path(field).asString(""))
+                    .filter(text -> !text.isEmpty())
+                    .reduce((message, error) -> message + ": " + error);
+        } catch (JacksonException cutOff) {
+            return Optional.empty();
         }
     }
 }

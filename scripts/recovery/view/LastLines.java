@@ -10,16 +10,11 @@ import report.Rows;
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.plan.Stakes;
 import scripts.recovery.run.RecoveryRun;
-
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import scripts.recovery.state.StartLog;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -161,25 +156,11 @@ public record LastLines(RecoveryRun run) {
     static String shortened(String error) {
         int start = error.indexOf("{\"");
         String text =
-                start < 0 ? error : error.substring(0, start) + messageOf(error.substring(start));
+                start < 0
+                        ? error
+                        : StartLog.messageInJson(error.substring(start))
+                                .map(error.substring(0, start)::concat)
+                                .orElse(error);
         return text.length() <= LONGEST_ERROR ? text : text.substring(0, LONGEST_ERROR) + "...";
-    }
-
-    private static String messageOf(String json) {
-        try {
-            JsonNode line =
-                    new ObjectMapper()
-                            .reader()
-                            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                            .readTree(json);
-            String message =
-                    Stream.of("msg", "error")
-                            .map(field -> line.path(field).asString(""))
-                            .filter(text -> !text.isEmpty())
-                            .collect(Collectors.joining(": "));
-            return message.isEmpty() ? json : message;
-        } catch (JacksonException cutOff) {
-            return json;
-        }
     }
 }
