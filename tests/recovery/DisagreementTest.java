@@ -1,6 +1,7 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.Disk;
@@ -51,6 +52,7 @@ class DisagreementTest extends ModelFixture {
 
     private void assertAsks(Harness.Ran ran) {
         assertTrue(ran.mustEnd("degraded", 21).errors().contains("MEMBERS_DISAGREE"), ran.shown());
+        assertFalse(ran.errors().contains("ETCD_SILENT"), ran.shown());
         assertTrue(ran.err().contains(Disk.WRONG_VALUE), "it names the key: " + ran.err());
         assertTrue(ran.next().toString().contains("--to " + A), ran.shown());
         assertEquals(List.of(), ran.texts("steps", "does"));

@@ -64,8 +64,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
         Optional<Rebuild> goBack = find(name, request.target().get());
         Optional<String> doubt = MemberDisk.doubt(etcd);
         if (goBack.isPresent() && doubt.isPresent()) {
-            throw new Halt(
-                    ProblemCode.CHECK_FAILED, doubt.get() + " Run recover without --to first.");
+            throw refusal(doubt.get() + " Run recover without --to first.");
         }
         return goBack.map(Rebuild::asGoBack);
     }
@@ -157,22 +156,18 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
         String what = etcd + " in snapshot set " + name;
         for (Snapshot snapshot : set.get().snapshots()) {
             if (snapshot.isPending()) {
-                throw new Halt(
-                        ProblemCode.CHECK_FAILED,
-                        "The snapshots of " + what + " have not completed yet.");
+                throw refusal("The snapshots of " + what + " have not completed yet.");
             }
         }
         SetProof proof = sources.readings().proof(set.get());
         if (!proof.isRead()) {
-            throw new Halt(
-                    ProblemCode.CHECK_FAILED,
+            throw refusal(
                     "The snapshots of "
                             + what
                             + " could not be read. "
                             + UnreadVolumes.PERMISSIONS);
         }
-        Halt unusable =
-                new Halt(ProblemCode.CHECK_FAILED, "No snapshot of " + what + " is restorable.");
+        Halt unusable = refusal("No snapshot of " + what + " is restorable.");
         if (set.get().isMarked()) {
             throw unusable;
         }
@@ -223,5 +218,9 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
             }
         }
         return Optional.empty();
+    }
+
+    private static Halt refusal(String why) {
+        return new Halt(ProblemCode.CHECK_FAILED, why);
     }
 }
