@@ -10,8 +10,6 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Trashed;
 import scripts.recovery.state.UnusableCopy;
 
-import sets.RecoveryPoint.DataLoss;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,7 +82,7 @@ record FormerCluster(
 
         Map<DataCopy, MemberDisk> unopened = new LinkedHashMap<>();
         for (MemberDisk disk : now.disks(etcd)) {
-            if (trashed.isOn(disk) && continuedUntil().isEmpty()) {
+            if (disk.has(trashed) && continuedUntil().isEmpty()) {
                 unopened.put(fromWal(disk), disk);
             }
         }
@@ -116,7 +114,7 @@ record FormerCluster(
 
     private DataCopy fromWal(MemberDisk disk) throws Halt {
         Optional<Log> wal = sources.readings().wal(etcd, disk, trashed.token());
-        String name = trashed.nameOn(disk);
+        String name = disk.nameOf(trashed);
         return new DataCopy(
                 DataCopy.Kind.TRASHCAN,
                 disk.member(),
@@ -149,15 +147,8 @@ record FormerCluster(
     Rebuild restoring(DataCopy copy) {
         List<MemberDisk> used =
                 now.disks(etcd, disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY));
-        return new Rebuild(
-                etcd,
-                copy.origin(),
-                copy.data(),
-                List.of(),
-                MemberDisk.names(used),
-                DataLoss.ALL_SINCE_SNAPSHOT,
-                trashed.token(),
-                false);
+        return Rebuild.restoring(
+                etcd, copy.origin(), copy.data(), MemberDisk.names(used), trashed.token());
     }
 
     /** Plans the newest copy that the nodes can restore. */
@@ -166,7 +157,7 @@ record FormerCluster(
         while (true) {
             Ranking ranking = ranking(refused);
             if (ranking.best().isEmpty()) {
-                return Methods.withoutCopy(ranking);
+                return Choice.withoutCopy(ranking);
             }
             Rebuild restore = restoring(ranking.best().get());
             try {

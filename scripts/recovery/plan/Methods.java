@@ -105,7 +105,7 @@ final class Methods {
 
     /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
     Choice continuing(Rebuild rejoin) throws Halt {
-        if (rejoin.origin() != Origin.SURVIVORS || rejoin.hasNewMember(now)) {
+        if (rejoin.origin() != Origin.SURVIVORS || Survivors.haveNewMember(rejoin, now)) {
             return Choice.of(rejoin);
         }
         Choice afresh = fromBestCopy(Optional.empty());
@@ -126,11 +126,7 @@ final class Methods {
      */
     private Optional<RecoveryPoint.Source> setOfVolumeRestore() {
         boolean lacksNodes = !placement.absent().isEmpty() && !now.nodes().isEmpty();
-        boolean isReadable =
-                now.problems().stream()
-                        .noneMatch(problem ->
-                                problem.is(ProblemCode.DATA_UNREAD)
-                                        && problem.resource().isEmpty());
+        boolean isReadable = now.whySnapshotsAreUnread().isEmpty();
         // Those steps take a volume for blank only once they have read its snapshot.
         boolean hidesBlankVolume =
                 !planning.nodeReport(name).empty().isEmpty()
@@ -169,7 +165,7 @@ final class Methods {
                 return blind.get();
             }
             if (best.isEmpty()) {
-                return withoutCopy(ranking);
+                return Choice.withoutCopy(ranking);
             }
             Selection selection = new Selection(ranking, best);
             if (set.isPresent() && isRestoredWith(set.get(), selection)) {
@@ -267,26 +263,6 @@ final class Methods {
                                 .after(new Selection(ranking, Optional.of(copy))));
     }
 
-    static Choice withoutCopy(Ranking ranking) {
-        String name = ranking.etcd();
-        Choice none = Choice.onVolumes(name).after(new Selection(ranking, Optional.empty()));
-        if (!ranking.choices().isEmpty()) {
-            return none.refused(
-                    ProblemCode.HISTORIES_DIFFER,
-                    "No copy of "
-                            + name
-                            + " is known to have all writes, or to have been written last. Choose one with --to.");
-        }
-        List<String> flaws =
-                ranking.copies().stream()
-                        .map(copy -> "The " + copy.description() + " is unusable. " + copy.flaw())
-                        .limit(3)
-                        .toList();
-        return flaws.isEmpty()
-                ? none
-                : none.refused(ProblemCode.CHECK_FAILED, String.join(" ", flaws));
-    }
-
     /**
      * A rejoin keeps the ids, so an absent member with other writes would return into a conflicting
      * history.
@@ -358,15 +334,7 @@ final class Methods {
 
     static Rebuild restoring(
             String etcd, Origin origin, Rebuild.Data data, List<MemberDisk> replaced) {
-        return new Rebuild(
-                etcd,
-                origin,
-                data,
-                List.of(),
-                MemberDisk.names(replaced),
-                DataLoss.ALL_SINCE_SNAPSHOT,
-                token(replaced),
-                false);
+        return Rebuild.restoring(etcd, origin, data, MemberDisk.names(replaced), token(replaced));
     }
 
     private Rebuild rejoining(Selection selection) {

@@ -7,10 +7,8 @@ import image.Inspected;
 import image.Member;
 
 import scripts.recovery.audit.Inventory;
-import scripts.recovery.audit.Item;
 import scripts.recovery.audit.Knowledge;
 import scripts.recovery.audit.ListedCopy;
-import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -20,15 +18,9 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Salvage;
 import scripts.recovery.state.UnusableCopy;
 
-import sets.SetProof;
-import sets.SnapshotSet;
-import sets.SnapshotSets;
-
 import store.BackupStore;
-
 import tags.ProblemCode;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,9 +28,17 @@ import java.util.stream.Stream;
 /** Finds the recovery points from which an etcd cluster can be rebuilt, and gets their data. */
 public record RebuildSources(Readings readings) {
     static Optional<Rebuild.Data> backup(String etcd, String name, Observation now) {
+        return urlOf(etcd, name, now).flatMap(any -> new Inventory(etcd, now).dataOfBackup(name));
+    }
+
+    /** The URL of a backup's folder, or of its kept copy if etcd-manager has deleted it. */
+    public static Optional<String> urlOf(String etcd, String backup, Observation now) {
         return now.store(etcd)
-                .flatMap(store -> storedAs(store, name))
-                .flatMap(any -> new Inventory(etcd, now).dataOfBackup(name));
+                .flatMap(store ->
+                        Stream.of(backup, BackupStore.KEPT + backup)
+                                .filter(store.backups()::contains)
+                                .findFirst()
+                                .map(found -> store.url() + "/" + found));
     }
 
     Knowledge knowledge(List<DataCopy> read, List<ListedCopy> signs, Observation now) {
@@ -47,81 +47,7 @@ public record RebuildSources(Readings readings) {
                 signs,
                 readings.failures(),
                 readings.areSnapshotsRefused(),
-                Consent.confirmedKeys(now));
-    }
-
-    /** The URL of a backup, or of its kept copy if etcd-manager has deleted it. */
-    private static Optional<String> storedAs(BackupStore store, String name) {
-        return Stream.of(name, BackupStore.KEPT + name)
-                .filter(store.backups()::contains)
-                .findFirst()
-                .map(found -> store.url() + "/" + found);
-    }
-
-    /** The snapshot with the newest WAL, if a snapshot set of this name has the etcd cluster. */
-    Optional<Rebuild.Data> inSet(String name, String etcd, Observation now) throws Halt {
-        Optional<SnapshotSet> set =
-                SnapshotSets.withOtherTools(now.cluster(), now.facts(), Optional.of(name)).stream()
-                        .filter(each -> each.set().equals(name) && each.etcd().equals(etcd))
-                        .filter(each -> !each.snapshots().isEmpty())
-                        .findFirst();
-        if (set.isEmpty()) {
-            return Optional.empty();
-        }
-        String what = etcd + " in snapshot set " + name;
-        for (Snapshot snapshot : set.get().snapshots()) {
-            if (snapshot.isPending()) {
-                throw refusal("The snapshots of " + what + " have not completed yet.");
-            }
-        }
-        SetProof proof = readings.proof(set.get());
-        if (!proof.isRead()) {
-            throw refusal(
-                    "The snapshots of "
-                            + what
-                            + " could not be read. "
-                            + UnreadVolumes.PERMISSIONS);
-        }
-        Halt unusable = refusal("No snapshot of " + what + " is restorable.");
-        if (set.get().isMarked()) {
-            throw unusable;
-        }
-        if (proof.newestFirst().isEmpty()) {
-            List<String> ids = set.get().snapshots().stream().map(Snapshot::id).toList();
-            return Optional.of(rolledForward(name, ids, etcd, now).orElseThrow(() -> unusable));
-        }
-        Snapshot newest = now.facts().snapshots().get(proof.newestFirst().get(0));
-        return Optional.of(DataCopy.dataOf(name, newest, now.facts()));
-    }
-
-    /** A snapshot of one of the members, by its id. */
-    Optional<Rebuild.Data> snapshot(String id, String etcd, Observation now) throws Halt {
-        if (new Inventory(etcd, now).snapshots().stream().noneMatch(it -> it.name().equals(id))) {
-            return Optional.empty();
-        }
-        Rebuild.Data whole = DataCopy.dataOf(id, now.facts().snapshots().get(id), now.facts());
-        return Optional.of(rolledForward(id, List.of(id), etcd, now).orElse(whole));
-    }
-
-    /** The most that can be saved from those of these snapshots whose files are damaged. */
-    private Optional<Rebuild.Data> rolledForward(
-            String name, List<String> ids, String etcd, Observation now) throws Halt {
-        Inventory inventory = new Inventory(etcd, now);
-        CopyReader reader = new CopyReader(this, now, etcd);
-        List<DataCopy> saved = new ArrayList<>();
-        for (Item item : inventory.snapshots()) {
-            if (ids.contains(item.name())
-                    && CopyReader.isTorn(
-                            reader.snapshot(item.member(), inventory.snapshot(item)))) {
-                StoredCopies earlier = new StoredCopies(this, now, etcd, item.time());
-                saved.add(reader.read(item, earlier.restorable()));
-            }
-        }
-        return saved.stream()
-                .filter(DataCopy::isRead)
-                .reduce((one, other) -> other.isPreferredTo(one) ? other : one)
-                .map(DataCopy::data)
-                .map(data -> new Rebuild.Data(name, data.at(), data.location(), data.salvage()));
+                now.record().confirmation().risks());
     }
 
     /** Empty if the snapshot cannot be read. */
@@ -159,11 +85,6 @@ public record RebuildSources(Readings readings) {
                         salvage(etcd, disk.get(), disk.get().token(), salvage.base(), now).files());
     }
 
-    /** The URL of a backup's folder. */
-    public static Optional<String> urlOf(String etcd, String backup, Observation now) {
-        return now.store(etcd).flatMap(store -> storedAs(store, backup));
-    }
-
     /** For a rebuild from a member's files. */
     public Readings.Salvaged salvage(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
         Salvage planned = rebuild.salvage().orElseThrow();
@@ -171,8 +92,11 @@ public record RebuildSources(Readings readings) {
             return salvage(rebuild.etcd(), rebuild.data().location(), planned.base(), now);
         }
         MemberDisk disk =
-                rebuild.sourceDisk(now)
-                        .orElseThrow(() -> refusal(rebuild.data().name() + " is not mounted."));
+                now.sourceOf(rebuild)
+                        .orElseThrow(() ->
+                                new Halt(
+                                        ProblemCode.CHECK_FAILED,
+                                        rebuild.data().name() + " is not mounted."));
         Readings.Salvaged found =
                 salvage(rebuild.etcd(), disk, rebuild.token(), planned.base(), now);
         if (found.position().index() < planned.index()) {
@@ -203,10 +127,7 @@ public record RebuildSources(Readings readings) {
     LocalCopy fetch(String etcd, Rebuild.Data data, Observation now) throws Halt, UnusableCopy {
         String location = data.location();
         if (data.isInS3()) {
-            return readings.backup(
-                    now.store(etcd)
-                            .flatMap(store -> storedAs(store, data.name()))
-                            .orElse(location));
+            return readings.backup(urlOf(etcd, data.name(), now).orElse(location));
         }
         return readings.member(contentsOf(location, now));
     }
@@ -218,17 +139,13 @@ public record RebuildSources(Readings readings) {
         return read.orElseThrow(() -> new UnusableCopy("Cannot read " + location + "."));
     }
 
-    private static Halt refusal(String why) {
-        return new Halt(ProblemCode.CHECK_FAILED, why);
-    }
-
     /** Of a backup or snapshot of main. */
     ClusterIdentity identity(Rebuild.Data data, Observation now) throws Halt {
         try {
             if (!data.isInS3() && contentsOf(data.location(), now).data().isBlank()) {
                 return ClusterIdentity.BLANK;
             }
-            return identity(fetch(Reset.ETCD, data, now));
+            return identity(fetch(ClusterIdentity.ETCD, data, now));
         } catch (UnusableCopy unreadable) {
             return ClusterIdentity.UNKNOWN;
         }

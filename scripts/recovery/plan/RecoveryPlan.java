@@ -180,10 +180,14 @@ public record RecoveryPlan(
         List<Proposal> proposals = new ArrayList<>();
         strategy.changes().forEach(change -> proposals.add(change.proposal()));
         for (String etcd : strategy.onNodes()) {
-            proposals.addAll(RebuildVolumes.of(etcd, this).proposals());
+            proposals.addAll(volumesOf(etcd).proposals());
         }
         return InheritedTags.of(
                 proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
+    }
+
+    public RebuildVolumes volumesOf(String etcd) {
+        return new RebuildVolumes(etcd, strategy.rebuild(etcd), expected);
     }
 
     /** The keys of the rebuilds and repairs. */
@@ -225,6 +229,21 @@ public record RecoveryPlan(
                         .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
     }
 
+    /**
+     * Whether members that start now could elect a leader without the best copy's writes. Raft
+     * prevents that only while no member has lost its data.
+     */
+    public boolean mayElectStaleData(String etcd) {
+        boolean hasDamagedMember =
+                now.disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
+        boolean mayBeBehind =
+                strategy.selection(etcd)
+                        .map(Selection::maySurvivorsBeBehind)
+                        .orElse(!failedVolumes.isEmpty());
+        return !now.serves(etcd)
+                && (hasDamagedMember || mayBeBehind || has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
+    }
+
     public Downtime downtime() {
         return new Forecast(this, steps).downtime();
     }
@@ -260,7 +279,7 @@ public record RecoveryPlan(
                         || has(Action.START_STOPPED)
                         || has(Action.SWITCH_BACK)
                         || refusal.isPresent() && now.record().isOpen();
-        return new Causes(now, stopsOrWaits);
+        return stopsOrWaits ? Causes.duringRecovery(now) : Causes.in(now);
     }
 
     /**
@@ -326,7 +345,7 @@ public record RecoveryPlan(
             if (step instanceof NodeStep onNodes) {
                 lines.add(lines.size() + " " + onNodes.words() + onNodes.etcds());
             } else if (step instanceof CommandStep.Change change) {
-                lines.add(lines.size() + " " + change.words() + List.of());
+                lines.add(lines.size() + " " + change.words());
             }
         }
         strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
@@ -338,6 +357,7 @@ public record RecoveryPlan(
                 .flatMap(other -> other.rebuilds().stream())
                 .forEach(rebuild -> lines.add("or " + rebuild.key() + " " + rebuild.loss()));
         // Another fault can make the same steps stop the API, which the reviewed plan did not say.
+        // A switch always stops it, so that plan keeps its id when the API goes down.
         if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
                 && downtime().stopsApi()) {
             lines.add("stops the API");

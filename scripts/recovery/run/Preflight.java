@@ -21,7 +21,6 @@ import restore.VolumeSpec;
 
 import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
@@ -255,14 +254,8 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     /** A plan that needs the data of an unreadable snapshot ends with a question instead. */
     private Check snapshotReads() {
-        List<String> failures = new ArrayList<>();
-        for (Problem problem : now().problems()) {
-            if (problem.code().equals(ProblemCode.DATA_UNREAD.word())
-                    && problem.resource().isEmpty()) {
-                failures.add(problem.summary());
-            }
-        }
-        return new Check("snapshot reads", failures, Remedy.of(UnreadVolumes.PERMISSIONS), false);
+        Remedy hint = Remedy.of(UnreadVolumes.PERMISSIONS);
+        return new Check("snapshot reads", now().whySnapshotsAreUnread(), hint, false);
     }
 
     private Check volumes() {
@@ -322,7 +315,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         plan.strategy().changes().forEach(step -> proposals.add(step.proposal()));
         plan.strategy()
                 .onNodes()
-                .forEach(etcd -> proposals.addAll(RebuildVolumes.of(etcd, plan).forRunningNodes()));
+                .forEach(etcd -> proposals.addAll(plan.volumesOf(etcd).forRunningNodes()));
         toRetire().forEach(failed -> proposals.add(failed.retirement()));
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
@@ -443,7 +436,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         List<String> summaries = new ArrayList<>();
         for (ProblemCode code : codes) {
             now.problems().stream()
-                    .filter(problem -> problem.code().equals(code.word()))
+                    .filter(problem -> problem.is(code))
                     .forEach(problem -> summaries.add(problem.summary()));
         }
         return summaries;

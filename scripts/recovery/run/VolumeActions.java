@@ -164,6 +164,17 @@ public final class VolumeActions {
         return report;
     }
 
+    /** The same for snapshots without which the recovery goes on. Returns the name of the set. */
+    Optional<String> tryStartingSet(List<String> etcds) throws Halt {
+        try {
+            return Optional.of(startSet(etcds).runId());
+        } catch (Halt failed) {
+            progress.haltIfInterrupted();
+            progress.detail("Continuing without these snapshots: " + failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
     SnapshotWaits waits() {
         return new SnapshotWaits(ops, seen, progress);
     }
@@ -193,7 +204,8 @@ public final class VolumeActions {
     /** The record names the tags before they change. */
     private void announce(Proposal proposal) throws Halt {
         for (PlannedChange change : proposal.plan().changes()) {
-            Retag.of(change, seen.now()).ifPresent(seen.record()::retagging);
+            Retag.of(change, seen.now().facts(), seen.now().nodes())
+                    .ifPresent(seen.record()::retagging);
         }
         journal.save();
     }

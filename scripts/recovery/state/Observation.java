@@ -15,6 +15,8 @@ import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
 import restore.VolumeSpec;
 
+import scripts.recovery.state.MemberDisk.Kind;
+
 import sets.DeletedData;
 import sets.SetProof;
 
@@ -22,6 +24,7 @@ import store.BackupStore;
 
 import tags.ClusterTags;
 import tags.Generation;
+import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -146,7 +150,24 @@ public record Observation(
 
     /** In the order of the members. */
     public List<MemberDisk> disks(String etcd) {
-        return MemberDisk.of(etcd(etcd), this);
+        return etcd(etcd).members().stream().map(member -> disk(etcd, member)).toList();
+    }
+
+    private MemberDisk disk(String etcd, EtcdCluster.Member member) {
+        if (member.claims().isEmpty()) {
+            return new MemberDisk(member.name(), Kind.MISSING, Optional.empty(), Optional.empty());
+        }
+        Volume volume = volumeOf(etcd, member).orElseThrow();
+        Optional<Node> node =
+                holderOf(volume)
+                        .filter(holder -> holder.volume(volume).files().ifRead().isPresent())
+                        .filter(any -> !facts.health(volume).fails());
+        boolean isStoppedByUs = record.of(etcd).isStopped();
+        Kind kind =
+                node.map(holder -> new MemberHealth(etcd, member.name(), holder, volume))
+                        .map(health -> MemberDisk.kindOf(health, isStoppedByUs))
+                        .orElse(Kind.UNMOUNTED);
+        return new MemberDisk(member.name(), kind, Optional.of(volume), node);
     }
 
     public Optional<MemberDisk> mounted(String etcd, String volume) {
@@ -155,12 +176,30 @@ public record Observation(
                 .findFirst();
     }
 
+    /** The mounted volume from whose files this rebuild takes its data. */
+    public Optional<MemberDisk> sourceOf(Rebuild rebuild) {
+        String volume = rebuild.data().name().split(":")[0];
+        return rebuild.salvage().flatMap(any -> mounted(rebuild.etcd(), volume));
+    }
+
+    /** The same, if its member can still run on those files. */
+    public Optional<MemberDisk> liveSourceOf(Rebuild rebuild) {
+        return sourceOf(rebuild).filter(disk -> disk.starts(rebuild.token()));
+    }
+
     public Optional<BackupStore> store(String etcd) {
         return stores.stream().filter(store -> store.etcd().equals(etcd)).findFirst();
     }
 
     public EtcdVersions versions(String etcd) {
         return new EtcdVersions(this, etcd);
+    }
+
+    /** In the order of the members. */
+    public List<MemberUrls> urls(String etcd) throws Halt {
+        return MemberUrls.of(
+                etcd(etcd),
+                nodes.stream().flatMap(node -> node.member(etcd).flags().stream()).toList());
     }
 
     /** The size that the database is known to have at least. */
@@ -205,6 +244,15 @@ public record Observation(
             }
         }
         return unread;
+    }
+
+    /** Why no snapshot could be read. Empty if the failures concern only single ones. */
+    public List<String> whySnapshotsAreUnread() {
+        return problems.stream()
+                .filter(problem ->
+                        problem.is(ProblemCode.DATA_UNREAD) && problem.resource().isEmpty())
+                .map(Problem::summary)
+                .toList();
     }
 
     /** The highest revision that a member reports. */
@@ -279,15 +327,16 @@ public record Observation(
     }
 
     /** The nodes on which etcd commits. */
+    public List<Node> servingNodes(String etcd) {
+        return nodes.stream().filter(node -> node.member(etcd).serves()).toList();
+    }
+
     public List<String> serving(EtcdCluster etcd) {
-        return nodes.stream()
-                .filter(node -> node.member(etcd.etcd()).serves())
-                .map(Node::id)
-                .toList();
+        return servingNodes(etcd.etcd()).stream().map(Node::id).toList();
     }
 
     public boolean serves(String etcd) {
-        return nodes.stream().anyMatch(node -> node.member(etcd).serves());
+        return !servingNodes(etcd).isEmpty();
     }
 
     /** The nodes that answered, and do not run the etcd-manager of this etcd cluster. */
@@ -320,6 +369,18 @@ public record Observation(
                 .anyMatch(disk ->
                         disk.serves(etcd)
                                 && record.of(etcd).volumeRepair(disk.volumeId()).isPresent());
+    }
+
+    /** Whether a later S3 backup or a higher revision shows that the etcd cluster has been up. */
+    public boolean hasServedSinceConfirmation(String etcd) {
+        long before = record.of(etcd).revisionBefore().orElse(0L);
+        return hasBackupSinceConfirmation(etcd) || revision(etcd).orElse(0) > before;
+    }
+
+    public boolean hasBackupSinceConfirmation(String etcd) {
+        Instant known =
+                Instant.ofEpochMilli(record.confirmation().backups().getOrDefault(etcd, 0L));
+        return store(etcd).flatMap(BackupStore::newestAt).filter(known::isBefore).isPresent();
     }
 
     public boolean hasLeaders() {
@@ -419,6 +480,21 @@ public record Observation(
                 .findFirst();
     }
 
+    /** Oldest first. What a volume of another cluster has brought along is left out. */
+    public List<Trashed> trashed(String etcd) {
+        Optional<String> current = quorumToken(etcd);
+        Map<String, Trashed> byToken = new TreeMap<>();
+        for (MemberDisk disk : disks(etcd)) {
+            String token = disk.state().token();
+            if (token.isEmpty() || current.orElse(token).equals(token)) {
+                disk.trashed().forEach(data -> byToken.merge(data.token(), data, Trashed::merge));
+            }
+        }
+        return byToken.values().stream()
+                .sorted(Comparator.comparing(Trashed::writtenAt).thenComparing(Trashed::movedAt))
+                .toList();
+    }
+
     /** The members whose own data keeps them out of the quorum. A begun switch is not a fault. */
     public List<MemberDisk> unfit(String etcd) {
         Optional<String> token =
@@ -426,10 +502,10 @@ public record Observation(
         List<MemberDisk> unfit = new ArrayList<>();
         for (MemberDisk disk : disks(etcd)) {
             boolean isForeign =
-                    disk.is(MemberDisk.Kind.MEMBER, MemberDisk.Kind.LEFTOVERS)
+                    disk.is(Kind.MEMBER, Kind.LEFTOVERS)
                             && token.isPresent()
                             && !disk.starts(token.get());
-            if (isForeign || disk.is(MemberDisk.Kind.DAMAGED) || disk.differs(etcd)) {
+            if (isForeign || disk.is(Kind.DAMAGED) || disk.differs(etcd)) {
                 unfit.add(disk);
             }
         }
@@ -440,7 +516,7 @@ public record Observation(
     public List<String> voters(String etcd) {
         List<String> voters = new ArrayList<>(holders(etcd(etcd)));
         boolean expectsPods = serves(etcd) && !record.of(etcd).isStopped();
-        for (MemberHealth.Finding found : new Causes(this, false).of(etcd)) {
+        for (MemberHealth.Finding found : Causes.in(this).of(etcd)) {
             boolean isOff = found.cause() == Cause.POD_NOT_RUNNING && expectsPods;
             // The alarm CORRUPT can name any member, or all. Their hashes decide.
             boolean isOnlyNamed =
@@ -455,7 +531,7 @@ public record Observation(
             }
         }
         disks(etcd).stream()
-                .filter(disk -> disk.is(MemberDisk.Kind.EMPTY))
+                .filter(disk -> disk.is(Kind.EMPTY))
                 .forEach(disk -> voters.remove(disk.nodeId()));
         return voters;
     }
@@ -468,7 +544,10 @@ public record Observation(
                         .findFirst();
         return commits(etcd)
                 .split()
-                .or(() -> Optional.ofNullable(comparisons.get(etcd)).flatMap(c -> c.dispute(this)))
+                .or(() ->
+                        Optional.ofNullable(comparisons.get(etcd))
+                                .flatMap(hashes ->
+                                        hashes.dispute(nodes, disks(etcd), etcd(etcd).quorum())))
                 .or(() -> ahead.map(Lead::evidence));
     }
 
@@ -480,7 +559,7 @@ public record Observation(
 
     /** Whether several members serve, and it is unknown whether they have the same data. */
     public boolean lacksComparison(String etcd) {
-        List<Node> serving = nodes.stream().filter(node -> node.member(etcd).serves()).toList();
+        List<Node> serving = servingNodes(etcd);
         return serving.size() > 1
                 && !(comparisons.containsKey(etcd) && comparisons.get(etcd).covers(serving));
     }
