@@ -55,6 +55,10 @@ public final class Proposals {
                 new Options(
                         Optional.empty(), VolumeSpec.Wish.NONE, Set.of(), set -> SetProof.UNREAD);
 
+        public static Options overriding(GuardOverride guard) {
+            return new Options(NONE.generation, NONE.wish, Set.of(guard), NONE.inspections);
+        }
+
         Options withoutInspections() {
             return new Options(generation, wish, overrides, NONE.inspections);
         }

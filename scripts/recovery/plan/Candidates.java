@@ -171,11 +171,9 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
     /** Only a snapshot from after the loss of its node has all of a member's writes. */
     private DataCopy absent(MemberDisk disk, FailedLaunch launch) {
         Optional<Snapshot> taken =
-                now.facts().snapshots().values().stream()
+                now.facts().snapshotsOfSet(launch.set()).stream()
                         .filter(snapshot ->
                                 snapshot.volume().equals(disk.volumeId()) && !snapshot.isFailed())
-                        .filter(snapshot ->
-                                SnapshotRecord.of(snapshot).set().equals(Optional.of(launch.set())))
                         .findFirst();
         return taken.isPresent()
                 ? read(Kind.ABSENT_MEMBER, disk, taken.get())

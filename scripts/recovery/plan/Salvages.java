@@ -119,14 +119,7 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
         String token = trashed.map(Trashed::token).orElse(disk.token());
         Readings.Salvaged found = sources.salvage(etcd, disk, token, base, now);
         long trashedAt = trashed.map(data -> data.movedAt().toEpochMilli()).orElse(0L);
-        Salvage salvage =
-                new Salvage(
-                        disk.member(),
-                        base,
-                        found.position().index(),
-                        found.writes(),
-                        found.isWhole(),
-                        trashedAt);
+        Salvage salvage = salvageOf(disk.member(), base, found, trashedAt);
         Rebuild.Data data = salvage.asData(trashed.map(disk::nameOf).orElse(disk.volumeId()));
         checkNotRejected(data);
         Kind ofMember = salvage.usesOwnDatabase() ? Kind.MEMBER_DATABASE : Kind.ROLLED_FORWARD;
@@ -144,17 +137,16 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
     private DataCopy join(DataCopy torn, Rebuild.Data base) throws Halt, UnusableCopy {
         checkNotRejected(torn.data());
         Readings.Salvaged found = sources.salvage(etcd, torn.name(), base, now);
-        Salvage salvage =
-                new Salvage(
-                        torn.member(),
-                        base,
-                        found.position().index(),
-                        found.writes(),
-                        found.isWhole(),
-                        0);
+        Salvage salvage = salvageOf(torn.member(), base, found, 0);
         return torn.withData(new Rebuild.Data(torn.name(), torn.data().at(), torn.name(), salvage))
                 .at(found.position())
                 .withFlaw("");
+    }
+
+    private static Salvage salvageOf(
+            String member, Rebuild.Data base, Readings.Salvaged found, long trashedAt) {
+        return new Salvage(
+                member, base, found.position().index(), found.writes(), found.isWhole(), trashedAt);
     }
 
     private void checkNotRejected(Rebuild.Data data) throws UnusableCopy {

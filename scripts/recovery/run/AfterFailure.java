@@ -67,7 +67,6 @@ record AfterFailure(
     }
 
     private void take(String label, PlannedStep step) throws Halt {
-        seen.beginStep();
         progress.run(label, step, actions.of(step));
         seen.took(step);
         journal.save();

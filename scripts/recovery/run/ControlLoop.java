@@ -213,7 +213,6 @@ record ControlLoop(
         }
         recordGivenUp(plan, step);
         journal.save();
-        seen.beginStep();
         progress.step(step, plan.steps().size() - 1, work);
         seen.took(step);
     }

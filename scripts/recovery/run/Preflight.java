@@ -296,12 +296,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     private Optional<Proposal> trialRestore(EtcdCluster etcd) {
         List<SnapshotSet> sets =
                 SnapshotSets.withOtherTools(now().cluster(), now().facts(), Optional.empty());
-        Proposals.Options options =
-                new Proposals.Options(
-                        Optional.empty(),
-                        VolumeSpec.Wish.NONE,
-                        Set.of(GuardOverride.DISCARD_SURVIVORS),
-                        set -> SetProof.UNREAD);
+        Proposals.Options options = Proposals.Options.overriding(GuardOverride.DISCARD_SURVIVORS);
         Proposals proposals = new Proposals(now().facts(), now().cluster(), sets, options);
         return sets.stream()
                 .filter(set -> set.etcd().equals(etcd.etcd()))

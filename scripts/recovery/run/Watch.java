@@ -86,10 +86,6 @@ public final class Watch {
         return now().disks(rebuild.etcd());
     }
 
-    void beginStep() {
-        changes = List.of();
-    }
-
     /** The running step has changed these volumes. */
     void changed(List<PlannedChange> made) {
         changes = made;
@@ -97,6 +93,7 @@ public final class Watch {
 
     void took(PlannedStep step) {
         history = history.then(step, changes);
+        changes = List.of();
         if (!step.action().has(Action.Effect.ONLY_PREPARES)) {
             // The step may have let them join their quorum.
             observer.forgetSilence(Silence.Reason.OTHERS_ARE_QUORUM);

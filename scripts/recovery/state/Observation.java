@@ -455,12 +455,7 @@ public record Observation(
 
     /** A rebuild may create volumes although no quorum runs. */
     public Proposals proposalsForRebuild() {
-        Proposals.Options options =
-                new Proposals.Options(
-                        Optional.empty(),
-                        VolumeSpec.Wish.NONE,
-                        Set.of(GuardOverride.FOR_REBUILD),
-                        set -> SetProof.UNREAD);
+        Proposals.Options options = Proposals.Options.overriding(GuardOverride.FOR_REBUILD);
         return new Proposals(facts, cluster, List.of(), options);
     }
 

@@ -59,9 +59,8 @@ public record VolumeRepair(
     }
 
     private Optional<Snapshot> snapshotIn(String set, Facts facts) {
-        return facts.snapshots().values().stream()
+        return facts.snapshotsOfSet(set).stream()
                 .filter(each -> each.volume().equals(volume))
-                .filter(each -> SnapshotRecord.of(each).set().equals(Optional.of(set)))
                 .findFirst();
     }
 
