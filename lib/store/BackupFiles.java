@@ -4,10 +4,13 @@ import cluster.CommandWords;
 
 import report.Problem;
 
+import software.amazon.awssdk.services.s3.model.S3Object;
+
 import tags.ProblemCode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -28,12 +31,15 @@ public record BackupFiles(String url, long bytes, boolean isComplete, List<Strin
     /**
      * @param folder the backup's key below the store
      */
-    static BackupFiles of(String store, String folder, StoreReader.Listing listing) {
-        long bytes = listing.sizes().getOrDefault(folder + "/" + DATA, 0L);
-        boolean hasMeta = listing.sizes().getOrDefault(folder + "/" + META, 0L) > 0;
+    static BackupFiles of(String store, String folder, Map<String, S3Object> listing) {
+        S3Object data = listing.get(folder + "/" + DATA);
+        S3Object meta = listing.get(folder + "/" + META);
+        long bytes = data == null ? 0 : data.size();
+        boolean hasMeta = meta != null && meta.size() > 0;
         List<String> archived =
                 Stream.of(DATA, META)
-                        .filter(file -> listing.archived().contains(folder + "/" + file))
+                        .filter(file -> listing.containsKey(folder + "/" + file))
+                        .filter(file -> StoreReader.isArchived(listing.get(folder + "/" + file)))
                         .toList();
         return new BackupFiles(store + "/" + folder, bytes, bytes > 0 && hasMeta, archived);
     }

@@ -12,6 +12,8 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import software.amazon.awssdk.services.s3.model.S3Object;
+
 /**
  * What etcd-manager keeps for one etcd cluster. The names are those of etcd-manager v3.0.20260707, pkg/commands/vfs.go and
  * pkg/backup/vfs.go; they are the same since 2018.
@@ -50,14 +52,13 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
             Comparator.comparing((String name) -> time(name).orElse(Instant.MIN)).thenComparing(Comparator.naturalOrder());
 
     /** @param files reads an object by its name in the listing */
-    static BackupStore ofFiles(String etcd, String url, StoreReader.Listing listing, Function<String, ControlFile> files) {
-        Map<String, Long> sizes = listing.sizes();
+    static BackupStore ofFiles(String etcd, String url, Map<String, S3Object> listing, Function<String, ControlFile> files) {
         Map<String, BackupFiles> backups = new TreeMap<>();
-        sizes.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches)
+        listing.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches)
                 .forEach(meta -> backups.put(meta.group(2), BackupFiles.of(url, meta.group(1), listing)));
-        ControlFile spec = sizes.containsKey(SPEC) ? files.apply(SPEC) : ControlFile.EMPTY;
-        return new BackupStore(etcd, url, marker(sizes), spec.memberCount(), spec.etcdVersion(),
-                sizes.keySet().stream().filter(COMMAND.asMatchPredicate()).sorted()
+        ControlFile spec = listing.containsKey(SPEC) ? files.apply(SPEC) : ControlFile.EMPTY;
+        return new BackupStore(etcd, url, marker(listing), spec.memberCount(), spec.etcdVersion(),
+                listing.keySet().stream().filter(COMMAND.asMatchPredicate()).sorted()
                         .map(command -> files.apply(command).backupToRestore().orElse("?")).toList(),
                 backups.keySet().stream().sorted(OLDEST_FIRST).toList(), backups);
     }
@@ -67,11 +68,11 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
         return url + "/" + MARKER;
     }
 
-    private static Marker marker(Map<String, Long> sizes) {
-        if (!sizes.containsKey(MARKER)) {
+    private static Marker marker(Map<String, S3Object> listing) {
+        if (!listing.containsKey(MARKER)) {
             return Marker.MISSING;
         }
-        return sizes.get(MARKER) == 0 ? Marker.EMPTY : Marker.WRITTEN;
+        return listing.get(MARKER).size() == 0 ? Marker.EMPTY : Marker.WRITTEN;
     }
 
     /**

@@ -119,13 +119,12 @@ public record Lifecycles(
         StoreReader.Place place = StoreReader.Place.of(url);
         for (LifecycleRule rule : rules(place, true)) {
             Optional<StoredObject> backup =
-                    connection.ask("reading " + url, () -> reader.object(place, Map.of()));
-            if (backup.flatMap(rule::deletes).isPresent()) {
+                    connection.ask("reading " + url, () -> reader.object(place));
+            if (backup.flatMap(object -> rule.deletes(object, Map.of())).isPresent()) {
                 String age = rule.days() > 0 ? " older than " + Plural.of(rule.days(), "day") : "";
                 return Optional.of(
-                        new Problem(
-                                ProblemCode.BACKUPS_ARCHIVED.word(),
-                                Severity.WARNING,
+                        Problem.warning(
+                                ProblemCode.BACKUPS_ARCHIVED,
                                 store.etcd(),
                                 "lifecycle rule "
                                         + rule.id()
@@ -151,7 +150,7 @@ public record Lifecycles(
             return Optional.empty();
         }
         Optional<StoredObject> found =
-                connection.ask("reading " + url, () -> reader.object(place, Map.of()));
+                connection.ask("reading " + url, () -> reader.object(place));
         if (found.isEmpty()) {
             return Optional.empty();
         }
@@ -160,26 +159,22 @@ public record Lifecycles(
                 all.stream()
                         .filter(rule -> rule.aimsAt(marker.key(), marker.size()))
                         .anyMatch(rule -> !rule.tags().isEmpty());
-        Map<String, String> tags = Map.of();
-        if (goByTags) {
-            String doing = "reading the tags of " + url + " (s3:GetObjectTagging)";
-            // If they cannot be read, the note says so, and the rules without tags still apply.
-            tags =
-                    orNote(
-                                    store,
-                                    () ->
-                                            Optional.of(
-                                                    connection.ask(
-                                                            doing, () -> reader.tags(place))))
-                            .orElse(Map.of());
-        }
-        StoredObject tagged =
-                new StoredObject(marker.key(), marker.size(), marker.writtenAt(), tags);
+        Map<String, String> tags = goByTags ? tagsOf(store, url) : Map.of();
         return all.stream()
-                .filter(rule -> rule.deletes(tagged).isPresent())
-                .min(Comparator.comparing(rule -> rule.deletes(tagged).get()))
-                .map(rule ->
-                        problem(store, url, rule, rule.deletes(tagged).get(), now, ifImminent));
+                .filter(rule -> rule.deletes(marker, tags).isPresent())
+                .min(Comparator.comparing(rule -> rule.deletes(marker, tags).get()))
+                .map(rule -> {
+                    Instant at = rule.deletes(marker, tags).get();
+                    return problem(store, url, rule, at, now, ifImminent);
+                });
+    }
+
+    /** If they cannot be read, the note says so, and the rules without tags still apply. */
+    private Map<String, String> tagsOf(BackupStore store, String url) {
+        String doing = "reading the tags of " + url + " (s3:GetObjectTagging)";
+        StoreReader.Place place = StoreReader.Place.of(url);
+        return orNote(store, () -> Optional.of(connection.ask(doing, () -> reader.tags(place))))
+                .orElse(Map.of());
     }
 
     private static Problem problem(
@@ -241,8 +236,7 @@ public record Lifecycles(
             boolean archives) {
 
         /** An object as the rule sees it. */
-        public record StoredObject(
-                String key, long size, Instant writtenAt, Map<String, String> tags) {}
+        public record StoredObject(String key, long size, Instant writtenAt) {}
 
         /** What the same rule does at another time: it moves the same objects to Glacier. */
         LifecycleRule archiving(int after, Optional<Instant> from) {
@@ -263,9 +257,9 @@ public record Lifecycles(
         }
 
         /** When S3 deletes the object; empty where it does not. */
-        public Optional<Instant> deletes(StoredObject object) {
+        public Optional<Instant> deletes(StoredObject object, Map<String, String> objectTags) {
             if (!aimsAt(object.key, object.size)
-                    || !object.tags.entrySet().containsAll(tags.entrySet())) {
+                    || !objectTags.entrySet().containsAll(tags.entrySet())) {
                 return Optional.empty();
             }
             if (date.isPresent()) {

@@ -8,6 +8,9 @@ import cluster.IgnoredValues;
 import report.Problem;
 import report.Problem.Severity;
 
+import software.amazon.awssdk.services.s3.model.OptionalObjectAttributes;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
 import store.StoreContents.Entry;
 
 import tags.ProblemCode;
@@ -17,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -97,9 +101,8 @@ public final class StateStoreReader implements AutoCloseable {
     }
 
     private static Problem damaged(String file, DamagedFile defect) {
-        return new Problem(
-                ProblemCode.STORE_UNREAD.word(),
-                Severity.WARNING,
+        return Problem.warning(
+                ProblemCode.STORE_UNREAD,
                 file,
                 "The file " + file + " " + defect.getMessage() + ", so its contents are unknown.",
                 "Check the file. If the bucket is versioned, restore its last intact version.");
@@ -112,12 +115,8 @@ public final class StateStoreReader implements AutoCloseable {
     }
 
     private static Problem unread(String resource, String why) {
-        return new Problem(
-                ProblemCode.STORE_UNREAD.word(),
-                Severity.NOTE,
-                resource,
-                why,
-                ProblemCode.STORE_UNREAD.remedy());
+        return Problem.note(
+                ProblemCode.STORE_UNREAD, resource, why, ProblemCode.STORE_UNREAD.remedy());
     }
 
     /**
@@ -243,9 +242,14 @@ public final class StateStoreReader implements AutoCloseable {
                 return failed(etcd, unlocated(etcd, "its backup store is not in S3"));
             }
             try {
-                StoreReader.Listing listing =
-                        connection.ask("reading " + location, () -> s3().list(location));
-                if (isSpecDamaged && listing.sizes().isEmpty()) {
+                Map<String, S3Object> listing =
+                        connection.ask(
+                                "reading " + location,
+                                () ->
+                                        s3().objects(
+                                                        location,
+                                                        OptionalObjectAttributes.RESTORE_STATUS));
+                if (isSpecDamaged && listing.isEmpty()) {
                     String why = "its backup store is unknown, because the cluster spec is damaged";
                     return failed(etcd, unlocated(etcd, why));
                 }

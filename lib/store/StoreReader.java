@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,35 +88,13 @@ public final class StoreReader implements AutoCloseable {
         return to;
     }
 
-    /**
-     * The objects below a URL, by the rest of their keys.
-     *
-     * @param archived those that cannot be read until they are restored from Glacier
-     */
-    record Listing(Map<String, Long> sizes, Set<String> archived) {
-    }
-
     /** By name, the objects in a folder. */
-    Map<String, S3Object> objects(String url) {
+    Map<String, S3Object> objects(String url, OptionalObjectAttributes... also) {
         Place folder = Place.of(url + "/");
         Map<String, S3Object> objects = new TreeMap<>();
-        s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key)).contents()
+        s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key).optionalObjectAttributes(also)).contents()
                 .forEach(object -> objects.put(object.key().substring(folder.key.length()), object));
         return objects;
-    }
-
-    Listing list(String url) {
-        Place folder = Place.of(url + "/");
-        Listing listing = new Listing(new TreeMap<>(), new HashSet<>());
-        for (S3Object object : s3.listObjectsV2Paginator(r -> r.bucket(folder.bucket).prefix(folder.key)
-                .optionalObjectAttributes(OptionalObjectAttributes.RESTORE_STATUS)).contents()) {
-            String name = object.key().substring(folder.key.length());
-            listing.sizes.put(name, object.size());
-            if (isArchived(object)) {
-                listing.archived.add(name);
-            }
-        }
-        return listing;
     }
 
     /** A restored object keeps its storage class, and has an expiry date while it is readable (S3 API Reference, RestoreStatus). */
@@ -166,10 +143,10 @@ public final class StoreReader implements AutoCloseable {
     }
 
     /** An object as a rule sees it; empty where there is none. */
-    public Optional<LifecycleRule.StoredObject> object(Place place, Map<String, String> tags) {
+    public Optional<LifecycleRule.StoredObject> object(Place place) {
         return s3.listObjectsV2Paginator(r -> r.bucket(place.bucket).prefix(place.key)).contents().stream()
                 .filter(object -> object.key().equals(place.key))
-                .map(object -> new LifecycleRule.StoredObject(object.key(), object.size(), object.lastModified(), tags)).findFirst();
+                .map(object -> new LifecycleRule.StoredObject(object.key(), object.size(), object.lastModified())).findFirst();
     }
 
     Map<String, String> tags(Place place) {

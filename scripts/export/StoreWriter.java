@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** The one class that writes to S3. It adds objects, and never replaces or deletes one. */
 public final class StoreWriter {
@@ -48,7 +47,7 @@ public final class StoreWriter {
                     "reading back " + url + " (s3:ListBucket)",
                     () -> {
                         long there =
-                                reader.object(place, Map.of())
+                                reader.object(place)
                                         .map(Lifecycles.LifecycleRule.StoredObject::size)
                                         .orElse(0L);
                         if (there != size) {

@@ -10,12 +10,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
 import cluster.MemberSpec;
 import account.VolumeSettings;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import store.BackupStore.Marker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -335,6 +335,8 @@ class BackupStoresTest {
     }
 
     private static BackupStore storeWith(Map<String, Long> sizes, String controlFile) {
-        return BackupStore.ofFiles("main", "s3://b", new StoreReader.Listing(sizes, Set.of()), name -> ControlFile.parse(controlFile));
+        Map<String, S3Object> listing = new TreeMap<>();
+        sizes.forEach((name, size) -> listing.put(name, S3Object.builder().size(size).build()));
+        return BackupStore.ofFiles("main", "s3://b", listing, name -> ControlFile.parse(controlFile));
     }
 }
