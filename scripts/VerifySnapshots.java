@@ -199,19 +199,16 @@ public final class VerifySnapshots extends ReportingCommand {
 
     private Checks checks(Context ops) {
         Workplace workplace = workplace(ops);
-        BackupCheck backups = backupCheck(ops, workplace);
+        Connection connection = ops.session().connection();
+        Optional<Duration> required = Optional.ofNullable(maxBackupAge);
+        BackupCheck backups =
+                new BackupCheck(connection, workplace, backupDepth(), required, ops.report());
         return new Checks(
                 new FreshnessCheck(
                         ops, maxAge, Optional.ofNullable(maxSkew), inspection, start.isAsked()),
                 new RestoreTests(ops, start, workplace),
                 new StateStoreCheck(ops, stores, backups),
                 new ResetWatch(ops, backups, inspection, workplace));
-    }
-
-    private BackupCheck backupCheck(Context ops, Workplace workplace) {
-        Optional<Duration> required = Optional.ofNullable(maxBackupAge);
-        return new BackupCheck(
-                ops.session().connection(), workplace, backupDepth(), required, ops.report());
     }
 
     private BackupCheck.Depth backupDepth() {

@@ -1,10 +1,13 @@
 package scripts.backups;
 
+import aws.AwsFailure;
 import aws.Connection;
 
 import command.DurationForm;
 
 import data.Workplace;
+
+import image.Flaw;
 
 import output.TimeText;
 
@@ -22,6 +25,8 @@ import store.StoreContents;
 
 import tags.ProblemCode;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,25 +143,20 @@ public final class BackupCheck {
 
     private Result read(Found listed) {
         boolean starts = depth == Depth.RESTORE_TEST;
-        BackupReader.Reading reading = reader.read(listed.files(), starts);
-        if (reading instanceof BackupReader.Damaged damaged) {
-            return unusable(Status.DAMAGED, listed, damaged.why());
+        BackupReader.Intact intact;
+        try {
+            intact = reader.read(listed.files(), starts, revision -> {});
+        } catch (Flaw damaged) {
+            return unusable(Status.DAMAGED, listed, damaged.getMessage());
+        } catch (AwsFailure | IOException | UncheckedIOException e) {
+            unread(listed, "The contents of the backup were not checked: ", reader.explain(e));
+            return new Result(Status.COMPLETE, Optional.of(listed));
         }
-
-        if (reading instanceof BackupReader.Intact intact) {
-            intact.untested()
-                    .ifPresent(why ->
-                            unread(listed, "The restore test of the backup did not run: ", why));
-            return new Result(
-                    Status.COMPLETE,
-                    Optional.of(
-                            listed.with(intact.contents(), starts && intact.untested().isEmpty())));
-        }
-        unread(
-                listed,
-                "The contents of the backup were not checked: ",
-                (BackupReader.Unread) reading);
-        return new Result(Status.COMPLETE, Optional.of(listed));
+        intact.untested()
+                .ifPresent(why ->
+                        unread(listed, "The restore test of the backup did not run: ", why));
+        boolean hasStarted = starts && intact.untested().isEmpty();
+        return new Result(Status.COMPLETE, Optional.of(listed.with(intact.contents(), hasStarted)));
     }
 
     private Result unusable(Status status, Found listed, String why) {

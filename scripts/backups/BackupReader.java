@@ -14,7 +14,6 @@ import etcd.PrivateFolder;
 import etcd.RunningEtcd;
 
 import image.EtcdVersion;
-import image.Flaw;
 import image.Revisions.Revision;
 
 import restoretest.BackupStart;
@@ -24,7 +23,6 @@ import store.BackupFiles;
 import tags.ProblemCode;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,18 +30,13 @@ import java.util.function.Consumer;
 
 /** Downloads S3 backups into a private folder, and checks them. */
 final class BackupReader {
-    /** What came of reading a backup. */
-    sealed interface Reading {}
-
     /**
      * @param untested why the restore test that was asked for did not run
      */
-    record Intact(DatabaseSummary contents, Optional<Unread> untested) implements Reading {}
-
-    record Damaged(String why) implements Reading {}
+    record Intact(DatabaseSummary contents, Optional<Unread> untested) {}
 
     /** The failure says nothing about the backup. */
-    record Unread(String why, String hint) implements Reading {}
+    record Unread(String why, String hint) {}
 
     private final Connection connection;
     private final Workplace workplace;
@@ -55,32 +48,20 @@ final class BackupReader {
 
     /**
      * @param starts whether a real etcd must serve it too
+     * @throws Flaw if the backup is damaged
      */
-    Reading read(BackupFiles backup, boolean starts) {
-        return read(backup, starts, revision -> {});
-    }
-
-    Reading read(BackupFiles backup, boolean starts, Consumer<Revision> listener) {
-        workplace.say().accept("Reading " + backup.url());
-        try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
-            return read(backup, folder.path(), starts, listener);
-        } catch (AwsFailure failure) {
-            return ofAws(failure);
-        } catch (Flaw damaged) {
-            return new Damaged(damaged.getMessage());
-        } catch (IOException | UncheckedIOException e) {
-            return onThisMachine(e);
-        }
-    }
-
-    private Reading read(
-            BackupFiles backup, Path folder, boolean starts, Consumer<Revision> listener)
+    Intact read(BackupFiles backup, boolean starts, Consumer<Revision> listener)
             throws IOException {
-        EtcdVersion version = OpenedBackup.recordedVersion(connection, backup.url(), folder);
-        OpenedBackup opened = OpenedBackup.download(connection, backup.url(), folder);
-        Files.delete(opened.packed());
-        DatabaseSummary contents = DatabaseSummary.of(opened.database(), listener);
-        return new Intact(contents, starts ? start(folder, version, contents) : Optional.empty());
+        workplace.say().accept("Reading " + backup.url());
+        try (PrivateFolder temporary = PrivateFolder.in(workplace.folder())) {
+            Path folder = temporary.path();
+            EtcdVersion version = OpenedBackup.recordedVersion(connection, backup.url(), folder);
+            OpenedBackup opened = OpenedBackup.download(connection, backup.url(), folder);
+            Files.delete(opened.packed());
+            DatabaseSummary contents = DatabaseSummary.of(opened.database(), listener);
+            return new Intact(
+                    contents, starts ? start(folder, version, contents) : Optional.empty());
+        }
     }
 
     private Optional<Unread> start(Path folder, EtcdVersion version, DatabaseSummary contents) {
@@ -90,18 +71,18 @@ final class BackupReader {
         } catch (EtcdPrograms.MissingEtcd missing) {
             return Optional.of(new Unread(missing.getMessage(), missing.remedy()));
         } catch (IOException e) {
-            return Optional.of(onThisMachine(e));
+            return Optional.of(explain(e));
         }
     }
 
-    private static Unread ofAws(AwsFailure failure) {
-        boolean isDenied = failure.kind() == AwsFailure.Kind.DENIED;
-        return new Unread(
-                failure.getMessage(),
-                failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""));
-    }
-
-    private Unread onThisMachine(Exception cause) {
+    /** For a failure of AWS or of this machine. */
+    Unread explain(Exception cause) {
+        if (cause instanceof AwsFailure failure) {
+            boolean isDenied = failure.kind() == AwsFailure.Kind.DENIED;
+            return new Unread(
+                    failure.getMessage(),
+                    failure.advice(isDenied ? ProblemCode.BACKUP_UNREAD.remedy() : ""));
+        }
         String hint =
                 cause instanceof RunningEtcd.Starved
                         ? RunningEtcd.Starved.REMEDY

@@ -1,13 +1,22 @@
 package scripts.backups;
 
+import aws.AwsFailure;
+
 import cluster.Plural;
 
 import command.Context;
 
 import data.DatabaseSummary;
+import data.MemberFiles;
 import data.Workplace;
 
+import etcd.PrivateFolder;
+
+import image.Copy;
+import image.Flaw;
+import image.Inspected;
 import image.Inspection;
+import image.Judged;
 import image.Revisions.Revision;
 
 import inventory.Freshness;
@@ -25,6 +34,9 @@ import store.BackupStore;
 
 import tags.ProblemCode;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +48,16 @@ import java.util.stream.Collectors;
 /** Gives the recovery points of each cluster to {@link ResetCheck}, and reports a reset. */
 public final class ResetWatch {
     private final BackupCheck backups;
-    private final SetReader sets;
+    private final Inspection inspection;
+    private final Workplace workplace;
     private final Context ops;
 
     public ResetWatch(
             Context ops, BackupCheck backups, Inspection inspection, Workplace workplace) {
         this.ops = ops;
         this.backups = backups;
-        this.sets = new SetReader(inspection, workplace, ops.report()::add);
+        this.inspection = inspection;
+        this.workplace = workplace;
     }
 
     /**
@@ -69,8 +83,42 @@ public final class ResetWatch {
                                 set.set(),
                                 true,
                                 set.oldestStartAt().orElseThrow(),
-                                listener -> sets.read(set, listener)))
+                                listener -> read(set, listener)))
                 .toList();
+    }
+
+    /** The database of the newest member. Empty if it cannot be read. */
+    private Optional<DatabaseSummary> read(SnapshotSet set, Consumer<Revision> listener) {
+        try (PrivateFolder folder = PrivateFolder.in(workplace.folder())) {
+            Inspected member =
+                    newestMember(set).orElseThrow(() -> Flaw.damaged("no member can start"));
+            Copy copy =
+                    member.activeCopy().orElseThrow(() -> Flaw.damaged("it has no data directory"));
+            Path database = folder.path().resolve("db");
+            MemberFiles.extractDatabase(workplace.volumes(), member, copy, database);
+            return Optional.of(DatabaseSummary.of(database, listener));
+        } catch (Flaw damaged) {
+            ops.report().add(skipped(set, ProblemCode.MEMBER_DAMAGED, damaged));
+        } catch (AwsFailure | IOException | UncheckedIOException unread) {
+            ops.report().add(skipped(set, ProblemCode.DATA_UNREAD, unread));
+        }
+        return Optional.empty();
+    }
+
+    private static Problem skipped(SnapshotSet set, ProblemCode code, Exception cause) {
+        String summary =
+                "The snapshot set was not checked for a reset: " + cause.getMessage() + ".";
+        return Problem.note(code, set.set(), summary, "");
+    }
+
+    private Optional<Inspected> newestMember(SnapshotSet set) {
+        List<Inspected> members =
+                set.parts().stream()
+                        .flatMap(part -> inspection.of(part.snapshot()).stream())
+                        .toList();
+        return Judged.ofSet(set.etcd(), members).proof().newestFirst().stream()
+                .flatMap(id -> members.stream().filter(member -> member.resource().equals(id)))
+                .findFirst();
     }
 
     /**
@@ -100,16 +148,15 @@ public final class ResetWatch {
     }
 
     private Optional<DatabaseSummary> read(BackupFiles files, Consumer<Revision> listener) {
-        BackupReader.Reading reading = backups.reader().read(files, false, listener);
-        if (reading instanceof BackupReader.Intact intact) {
-            return Optional.of(intact.contents());
-        }
         String skipped = "The backup was not checked for a reset: ";
-        if (reading instanceof BackupReader.Unread unread) {
+        try {
+            return Optional.of(backups.reader().read(files, false, listener).contents());
+        } catch (AwsFailure | IOException | UncheckedIOException e) {
+            BackupReader.Unread unread = backups.reader().explain(e);
             ProblemCode code = ProblemCode.BACKUP_UNREAD;
             ops.report()
                     .add(Problem.error(code, files.url(), skipped + unread.why(), unread.hint()));
-        } else {
+        } catch (Flaw damaged) {
             ProblemCode code = ProblemCode.BACKUP_DAMAGED;
             ops.report().add(Problem.note(code, files.url(), skipped + "it is damaged", ""));
         }

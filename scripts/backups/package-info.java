@@ -6,7 +6,6 @@
 //SOURCES ResetCheck.java
 //SOURCES ResetWatch.java
 //SOURCES RestoreTests.java
-//SOURCES SetReader.java
 //SOURCES VolumeDangers.java
 //DEPS tools.jackson.core:jackson-databind:3.3.1
 
