@@ -137,9 +137,8 @@ public final class Scheduled implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         checkMode();
-        Schedule schedule =
-                options.schedule(console.env())
-                        .with(starts, Optional.ofNullable(metrics).map(Path::toAbsolutePath));
+        Optional<Path> metricsFile = Optional.ofNullable(metrics).map(Path::toAbsolutePath);
+        Schedule schedule = options.schedule(console.env(), starts, metricsFile);
 
         String prefix = options.prefix();
         if (dockerfile) {

@@ -6,8 +6,6 @@ import command.DurationForm;
 
 import report.Report;
 
-import scripts.retention.KeepOptions;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +31,7 @@ public record Schedule(
         boolean testsRestore,
         Optional<Path> metrics) {
     /** Each option overrides only its own default, so that adding one never deletes more. */
-    private static final Map<String, Integer> DEFAULT_RETENTION =
+    static final Map<String, Integer> DEFAULT_RETENTION =
             Map.of("--keep-hourly", 24, "--keep-daily", 7, "--keep-weekly", 5);
 
     /** The age check fails once this many snapshot sets in a row are missing. */
@@ -48,26 +46,6 @@ public record Schedule(
 
     public static boolean supports(Duration interval) {
         return List.of(INTERVALS.split(", ")).contains(DurationForm.shortest(interval));
-    }
-
-    public static Schedule of(Duration interval, KeepOptions keep, Optional<SecondRegion> copies) {
-        return new Schedule(
-                interval,
-                keep.arguments(DEFAULT_RETENTION),
-                Optional.empty(),
-                copies,
-                false,
-                Optional.empty());
-    }
-
-    public Schedule checkingBackups(Duration maxAge) {
-        return new Schedule(
-                interval, retention, Optional.of(maxAge), copies, testsRestore, metrics);
-    }
-
-    /** Adds what needs a machine: an etcd program, or a file that outlasts the job. */
-    public Schedule with(boolean restoreTest, Optional<Path> metricsFile) {
-        return new Schedule(interval, retention, maxBackupAge, copies, restoreTest, metricsFile);
     }
 
     private List<String> metricsOptions() {

@@ -19,7 +19,9 @@ import scripts.retention.KeepOptions;
 
 import store.BackupStores;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -154,21 +156,21 @@ public final class ScheduleOptions {
     }
 
     /** Throws a usage error if the options do not fit together. */
-    public Schedule schedule(Map<String, String> env) {
+    public Schedule schedule(
+            Map<String, String> env, boolean testsRestore, Optional<Path> metrics) {
         if (!Schedule.supports(interval)) {
             throw wrongUsage(
                     "--interval must be at least 5m, and divide an hour or a day evenly. Use one of "
                             + Schedule.INTERVALS);
         }
-        Schedule schedule = Schedule.of(interval, keep, secondRegion(env));
-        if (stateStore(env).isPresent()) {
-            return schedule.checkingBackups(
-                    Objects.requireNonNullElse(maxBackupAge, BackupCheck.DEFAULT_MAX_AGE));
-        }
-        if (maxBackupAge != null) {
+        Optional<SecondRegion> copies = secondRegion(env);
+        Duration limit = Objects.requireNonNullElse(maxBackupAge, BackupCheck.DEFAULT_MAX_AGE);
+        Optional<Duration> backupAge = stateStore(env).map(any -> limit);
+        if (maxBackupAge != null && backupAge.isEmpty()) {
             throw wrongUsage("--max-backup-age needs --state-store or KOPS_STATE_STORE");
         }
-        return schedule;
+        List<String> retention = keep.arguments(Schedule.DEFAULT_RETENTION);
+        return new Schedule(interval, retention, backupAge, copies, testsRestore, metrics);
     }
 
     private Optional<SecondRegion> secondRegion(Map<String, String> env) {

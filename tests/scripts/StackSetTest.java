@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import scripts.retention.KeepOptions;
 import scripts.schedule.Schedule;
 import scripts.schedule.Stack;
 import scripts.schedule.Stack.Fleet;
@@ -34,7 +33,13 @@ import java.util.stream.StreamSupport;
  */
 class StackSetTest {
     private static final Schedule HOURLY =
-            Schedule.of(Duration.ofHours(1), new KeepOptions(), Optional.empty());
+            new Schedule(
+                    Duration.ofHours(1),
+                    List.of("--keep-hourly", "24", "--keep-daily", "7", "--keep-weekly", "5"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Optional.empty());
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** No region has a longer name. */
