@@ -1,7 +1,8 @@
 package launcher;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -49,10 +50,9 @@ public final class PackagedCommands {
     }
 
     private static void run(String script, String[] args) throws Throwable {
-        try {
-            Class.forName(script).getMethod("main", String[].class).invoke(null, (Object) args);
-        } catch (InvocationTargetException thrown) {
-            throw thrown.getCause();
-        }
+        MethodType type = MethodType.methodType(void.class, String[].class);
+        MethodHandles.publicLookup()
+                .findStatic(Class.forName(script), "main", type)
+                .invokeExact(args);
     }
 }

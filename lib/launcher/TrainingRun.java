@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 import aws.Connection;
 import com.sun.net.httpserver.HttpExchange;
@@ -22,7 +24,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import output.Console;
-import process.Daemon;
 import command.ReportingCommand;
 
 /**
@@ -75,7 +76,7 @@ final class TrainingRun {
     }
 
     public static void main(String[] args) throws Exception {
-        Daemon.of("watch", TrainingRun::endWhenTooLong).start();
+        Executors.newSingleThreadScheduledExecutor().schedule(() -> Runtime.getRuntime().halt(1), LONGEST_MS, TimeUnit.MILLISECONDS);
         boolean judged = false;
         try {
             judged = rehearse(Class.forName(args[0]));
@@ -181,14 +182,5 @@ final class TrainingRun {
     private static String reply(String action, String content) {
         return "<" + action + "Response xmlns=\"http://ec2.amazonaws.com/doc/2016-11-15/\">"
                 + "<requestId>00000000-0000-0000-0000-000000000000</requestId>" + content + "</" + action + "Response>";
-    }
-
-    private static void endWhenTooLong() {
-        try {
-            Thread.sleep(LONGEST_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        Runtime.getRuntime().halt(1);
     }
 }
