@@ -196,14 +196,7 @@ public final class ListSnapshots extends ReportingCommand {
 
     /** An unreadable backup store is only a note elsewhere, but here it leaves rows out. */
     private void warn(Problem note) {
-        ops.report()
-                .add(
-                        new Problem(
-                                note.code(),
-                                Problem.Severity.WARNING,
-                                note.resource(),
-                                note.summary(),
-                                note.hint()));
+        ops.report().add(note.withSeverity(Problem.Severity.WARNING));
     }
 
     @Override

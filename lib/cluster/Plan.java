@@ -1,8 +1,6 @@
 package cluster;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +56,7 @@ public record Plan(List<PlannedChange> changes) {
     /** Twelve hexadecimal digits for some lines in any order. */
     public static String fingerprint(List<String> lines) {
         byte[] text = lines.stream().sorted().collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8);
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 6);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.create().digest(text), 0, 6);
     }
 
     /** With lengths, so that no tag can look like two tags. */

@@ -1,12 +1,12 @@
 package cluster;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import account.Volume;
+import tags.Worded;
 
 /**
  * One API call that would change something in AWS, decided before the first is made.
@@ -24,13 +24,8 @@ public record PlannedChange(
         Action action, String target, String resource, String etcd, String member, String reason,
         Map<String, String> before, Map<String, String> after) {
 
-    public enum Action {
-        CREATE_VOLUME, TAG, UNTAG, DELETE_SNAPSHOT, COPY_SNAPSHOT, PUT_OBJECT;
-
-        /** The word that reports use. */
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+    public enum Action implements Worded {
+        CREATE_VOLUME, TAG, UNTAG, DELETE_SNAPSHOT, COPY_SNAPSHOT, PUT_OBJECT
     }
 
     /** Whether it makes something that EC2 completes later. */

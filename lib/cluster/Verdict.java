@@ -1,9 +1,9 @@
 package cluster;
 
-import java.util.Locale;
+import tags.Worded;
 
 /** What the volumes of one etcd cluster allow, from best to worst. */
-public enum Verdict {
+public enum Verdict implements Worded {
     /** Every member counts. */
     HEALTHY,
     /** A quorum counts, not every member. */
@@ -13,9 +13,5 @@ public enum Verdict {
     /** Fewer than a quorum count. */
     LOST,
     /** A member is claimed by two live volumes, or the member lists disagree without a majority: nobody can know. */
-    AMBIGUOUS;
-
-    public String word() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    AMBIGUOUS
 }

@@ -282,7 +282,6 @@ public record ClusterStateLoader(
             return finding;
         }
         String hint = finding.hint() + commands.awsOptions();
-        return new Problem(
-                finding.code(), finding.severity(), finding.resource(), finding.summary(), hint);
+        return finding.withHint(hint);
     }
 }

@@ -40,7 +40,6 @@ import java.util.stream.Stream;
 final class CopiedWal {
     private static final String NUMBERED = "[0-9a-f]{16}-[0-9a-f]{16}\\.";
 
-    private final Path folder;
     private final long applied;
     private final boolean hasOwnDatabase;
 
@@ -68,7 +67,6 @@ final class CopiedWal {
      * @param hasOwnDatabase whether that database is from the same folder, and so of the same time
      */
     CopiedWal(Path folder, long applied, boolean hasOwnDatabase) throws IOException {
-        this.folder = folder;
         this.applied = applied;
         this.hasOwnDatabase = hasOwnDatabase;
 

@@ -50,9 +50,8 @@ public final class InspectionReport {
             etcd.learners()
                     .forEach(i ->
                             problems.add(
-                                    new Problem(
-                                            ProblemCode.MEMBER_DOUBTFUL.word(),
-                                            Severity.WARNING,
+                                    Problem.warning(
+                                            ProblemCode.MEMBER_DOUBTFUL,
                                             i.resource(),
                                             i.label()
                                                     + " is a learner: it does not vote or"

@@ -2,10 +2,10 @@ package image;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 import history.RaftPosition;
+import tags.Worded;
 
 /**
  * What a volume holds of a member of etcd. All numbers are as they are on disk: a start goes on from there, in a new term.
@@ -27,18 +27,14 @@ public record Member(
         List<Finding> findings) {
 
     /** From best to worst. */
-    public enum Health {
+    public enum Health implements Worded {
         OK,
         /** The member can start, and something is worth knowing. */
         WARN,
         /** The member cannot start, or would serve wrong data. */
         DAMAGED,
         /** Nothing is known, since this reader does not know the form of the volume. */
-        UNREADABLE;
-
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        UNREADABLE
     }
 
     /** @param url under which the other members reach it */

@@ -1,5 +1,7 @@
 package image;
 
+import cluster.Sha256;
+
 import tags.ValueForms;
 
 import tools.jackson.core.JacksonException;
@@ -20,7 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Set;
@@ -48,7 +49,7 @@ public final class PackedDatabase {
      * etcd-manager restores no backup without it.
      */
     public static void pack(Path database, Path to) throws IOException {
-        MessageDigest sum = sha256();
+        MessageDigest sum = Sha256.create();
         try (OutputStream file = ownersFile(to);
                 OutputStream packed = new GZIPOutputStream(file, 1 << 16);
                 InputStream in = Files.newInputStream(database)) {
@@ -113,7 +114,7 @@ public final class PackedDatabase {
     /** Copies everything before the checksum at the end. */
     private static void copyChecked(InputStream in, OutputStream out, long most)
             throws IOException {
-        MessageDigest sum = sha256();
+        MessageDigest sum = Sha256.create();
         byte[] buffer = new byte[SUM + BUFFER];
         in.readNBytes(buffer, 0, SUM);
         long left = most;
@@ -156,13 +157,5 @@ public final class PackedDatabase {
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString("rw-------"))));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (GeneralSecurityException never) { // every JDK has it
-            throw new IllegalStateException(never);
-        }
     }
 }

@@ -1,12 +1,11 @@
 package image;
 
 import cluster.Plural;
+import cluster.Sha256;
 import account.Snapshot;
 import account.SnapshotRecord;
 
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -292,11 +291,7 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     private static String sum(byte[] bytes) {
-        try {
-            return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (GeneralSecurityException never) { // every JDK has it
-            throw new IllegalStateException(never);
-        }
+        return Base64.getEncoder().encodeToString(Sha256.create().digest(bytes));
     }
 
     @Override

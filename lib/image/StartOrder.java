@@ -2,9 +2,9 @@ package image;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 
 import history.RaftPosition;
+import tags.Worded;
 
 /**
  * Whether the logs of an etcd cluster's members can be started in any order, and which come first.
@@ -21,15 +21,11 @@ import history.RaftPosition;
 public record StartOrder(Verdict verdict, int quorum, List<String> first, long atRisk, long shared, String because) {
 
     /** From best to worst. */
-    public enum Verdict {
+    public enum Verdict implements Worded {
         ANY_ORDER, ORDERED,
         /** There are too few logs for a quorum. */
         SINGLE,
-        NOT_RESTORABLE;
-
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        NOT_RESTORABLE
     }
 
     /** The log of a member, as it is on disk. */

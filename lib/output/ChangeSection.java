@@ -4,12 +4,13 @@ import static report.Report.emptyAsNull;
 
 import cluster.Plan;
 
+import tags.Worded;
+
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -34,17 +35,13 @@ public final class ChangeSection {
             Map<String, String> after,
             Status status) {
 
-        public enum Status {
+        public enum Status implements Worded {
             PLANNED,
             DONE,
             ALREADY,
             FAILED,
             UNDONE,
-            NOT_REACHED;
-
-            String word() {
-                return name().toLowerCase(Locale.ROOT);
-            }
+            NOT_REACHED
         }
     }
 

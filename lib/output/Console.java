@@ -103,11 +103,6 @@ public record Console(
                 isTerminal(2), System.getenv(), InstantSource.system());
     }
 
-    /** The same with another environment. */
-    public Console with(Map<String, String> otherEnv) {
-        return new Console(out, err, outIsTerminal, errIsTerminal, otherEnv, time, verbosity);
-    }
-
     /** Remembers why it could not be written, which PrintStream does not. */
     private static final class Stdout extends PrintStream {
         private IOException failure;

@@ -1,12 +1,12 @@
 package report;
 
-import java.util.Locale;
+import tags.Worded;
 
 /**
  * How a command ended, with its exit code. This is the only table of exit codes. JBang itself ends with 1, 2, 4 or 10 before
  * our code starts, so no answer of ours has one of these.
  */
-public enum Outcome {
+public enum Outcome implements Worded {
     DONE(0), UNCHANGED(0), PLANNED(0), HEALTHY(0), FRESH(0), DRY_RUN(0),
     CRASHED(1),
     LOST(20), AMBIGUOUS(20), STALE(20), REFUSED(20),
@@ -25,9 +25,5 @@ public enum Outcome {
 
     public int exitCode() {
         return exitCode;
-    }
-
-    public String word() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -37,7 +37,15 @@ public record Problem(String code, Severity severity, String resource, String su
     }
 
     public Problem asError() {
-        return new Problem(code, Severity.ERROR, resource, summary, hint);
+        return withSeverity(Severity.ERROR);
+    }
+
+    public Problem withSeverity(Severity other) {
+        return new Problem(code, other, resource, summary, hint);
+    }
+
+    public Problem withHint(String other) {
+        return new Problem(code, severity, resource, summary, other);
     }
 
     public static Problem error(ReportCode code, String resource, String summary) {

@@ -170,8 +170,7 @@ public class Report {
         Matcher pages = PAGE.matcher(problem.hint());
         String hint =
                 pages.replaceAll(page -> Matcher.quoteReplacement(pathOf.apply(page.group())));
-        return new Problem(
-                problem.code(), problem.severity(), problem.resource(), problem.summary(), hint);
+        return problem.withHint(hint);
     }
 
     public synchronized void end(Outcome how, InstantSource time) {

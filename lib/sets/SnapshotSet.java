@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 import account.Snapshot;
 import cluster.EtcdCluster;
 import tags.OwnTags;
+import tags.Worded;
 import cluster.Verdict;
 import sets.SnapshotPlan.Source;
 import account.SnapshotRecord;
@@ -29,7 +29,7 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
     }
 
     /** Judged from worst to best. */
-    public enum Verdict {
+    public enum Verdict implements Worded {
         /** EC2 gave up on a snapshot, and no other snapshot stands in its place. */
         FAILED,
         /**
@@ -42,11 +42,7 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         /** A snapshot is in the archive tier: nothing can be made from it for up to 72 hours. */
         ARCHIVED,
         /** Every member has exactly one completed snapshot. */
-        RESTORABLE;
-
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        RESTORABLE
     }
 
     /** Of several snapshots of one volume in the set, the one that stands: not failed, not copied by somebody else, then the earliest. */

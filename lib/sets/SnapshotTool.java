@@ -2,12 +2,13 @@ package sets;
 
 import account.Snapshot;
 
+import tags.Worded;
+
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Who took a snapshot. Only AWS can write the tags by which its services are recognised. */
-public enum SnapshotTool {
+public enum SnapshotTool implements Worded {
     DATA_LIFECYCLE_MANAGER("Data Lifecycle Manager"),
     AWS_BACKUP("AWS Backup"),
     OTHER_TOOL("another tool"),
@@ -42,9 +43,5 @@ public enum SnapshotTool {
     /** The tools of a set, as in "Data Lifecycle Manager and snapshot-all". */
     public static String inWords(List<Snapshot> set) {
         return of(set).stream().map(tool -> tool.label).collect(Collectors.joining(" and "));
-    }
-
-    public String word() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -13,6 +13,7 @@
 //SOURCES Tagged.java
 //SOURCES ValueForms.java
 //SOURCES VolumeName.java
+//SOURCES Worded.java
 
 /**
  * The tags by which kops and etcd-manager find an etcd volume, our own tags, and the codes of what

@@ -4,9 +4,10 @@ import data.DatabaseSummary;
 
 import store.BackupFiles;
 
+import tags.Worded;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -24,7 +25,7 @@ public record NewestBackup(
         Optional<Found> found,
         Duration maxAge) {
 
-    public enum Status {
+    public enum Status implements Worded {
         COMPLETE,
         /** A file is missing or empty. */
         INCOMPLETE,
@@ -35,11 +36,7 @@ public record NewestBackup(
         /** The backup store was not read. */
         UNKNOWN,
         /** kops runs this etcd cluster without etcd-manager. */
-        UNMANAGED;
-
-        String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        UNMANAGED
     }
 
     /**

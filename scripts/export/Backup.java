@@ -166,9 +166,8 @@ public final class Backup {
                     missing.isPresent()
                             ? "missing " + Plural.of(missing.getAsLong(), "WAL entry")
                             : "an unknown number of WAL entries is missing";
-            return new Problem(
-                    ProblemCode.EXPORT_BEHIND.word(),
-                    Problem.Severity.WARNING,
+            return Problem.warning(
+                    ProblemCode.EXPORT_BEHIND,
                     name,
                     entries + ": " + copied.why(),
                     copied.remedy());

@@ -131,12 +131,7 @@ public final class Exporter {
                                 exported.from().place(),
                                 exported.revision());
         String url = backup.in().resource();
-        return new Problem(
-                ProblemCode.BACKUP_NEWER.word(),
-                Problem.Severity.WARNING,
-                url,
-                why,
-                restore(backup));
+        return Problem.warning(ProblemCode.BACKUP_NEWER, url, why, restore(backup));
     }
 
     private Outcome toFolder(ExportChoice choice) throws IOException {

@@ -94,9 +94,8 @@ public final class NamedBackups {
         return checked.stream()
                 .filter(each -> each.copy.isEmpty())
                 .map(each ->
-                        new Problem(
-                                ProblemCode.BACKUP_DAMAGED.word(),
-                                Problem.Severity.ERROR,
+                        Problem.error(
+                                ProblemCode.BACKUP_DAMAGED,
                                 each.place.location(),
                                 each.flaw,
                                 "Choose another recovery point from list-snapshots."))

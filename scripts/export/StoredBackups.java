@@ -223,9 +223,8 @@ public final class StoredBackups {
         } catch (AwsFailure | IOException cannot) {
             ops.report()
                     .add(
-                            new Problem(
-                                    ProblemCode.STORE_UNREAD.word(),
-                                    Problem.Severity.NOTE,
+                            Problem.note(
+                                    ProblemCode.STORE_UNREAD,
                                     url,
                                     cannot.getMessage(),
                                     cannot instanceof AwsFailure failure

@@ -90,8 +90,7 @@ record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsDa
                         .formatted(
                                 SnapshotTool.inWords(run.get().snapshots()),
                                 String.join(", ", missed));
-        return new Problem(
-                problem.code(), problem.severity(), problem.resource(), problem.summary(), hint);
+        return problem.withHint(hint);
     }
 
     private static List<String> missed(SnapshotSet run, Instant since) {

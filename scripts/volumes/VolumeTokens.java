@@ -1,12 +1,12 @@
 package scripts.volumes;
 
+import cluster.Sha256;
+
 import restore.Restore;
 
 import tags.OwnTags;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -38,13 +38,9 @@ final class VolumeTokens {
     }
 
     private String token(String what, int number) {
-        try {
-            byte[] text =
-                    (restore.id() + "\n" + what + (number == 1 ? "" : "\n" + number))
-                            .getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] text =
+                (restore.id() + "\n" + what + (number == 1 ? "" : "\n" + number))
+                        .getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(Sha256.create().digest(text));
     }
 }

@@ -58,7 +58,7 @@ public class ProgressLinesTest {
                     bar.show(20, "42 blocks");
                     console.quiet().err().println("WARNING");
                     bar.show(30, "63 blocks");
-                    console.with(Map.of()).error("denied", "aws");
+                    console.error("denied", "aws");
                 };
         assertEquals(
                 List.of("Read snap-1", "WARNING", "Error: denied", "Try: aws"),
