@@ -24,6 +24,8 @@
 
 package scripts;
 
+import account.VolumeSpec.Wish;
+
 import change.PlanOptions;
 
 import command.ClusterOptions;
@@ -48,7 +50,6 @@ import report.Outcome;
 
 import restore.Restore;
 import restore.RestoreRequest.Stage;
-import restore.VolumeSpec.Wish;
 
 import scripts.volumes.OverrideOptions;
 import scripts.volumes.RestorePlanner;

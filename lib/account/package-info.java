@@ -5,8 +5,9 @@
 //SOURCES SnapshotRecord.java
 //SOURCES Trace.java
 //SOURCES Volume.java
-//SOURCES VolumeRequest.java
+//SOURCES VolumeLimits.java
 //SOURCES VolumeSettings.java
+//SOURCES VolumeSpec.java
 
 /** Volumes, snapshots and instances as EC2 describes them, and what their tags record. */
 package account;

@@ -16,8 +16,13 @@ import java.util.function.Consumer;
  * snapshots once, and the rest each time. A command that checks many times can remember more.
  */
 public interface ClusterSearch {
-    /** The volumes, with the instances and snapshots that are needed to check them. */
-    Facts facts();
+    /**
+     * The volumes, with the instances and snapshots that are needed to check them. Every volume of
+     * the region is read, since the one that is looked for may have lost its tags.
+     */
+    default Facts facts() {
+        return facts(Set.of());
+    }
 
     /**
      * @param also further volumes that the operator has named

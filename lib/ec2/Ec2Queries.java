@@ -101,22 +101,12 @@ public final class Ec2Queries implements ClusterSearch {
         return connection.stop();
     }
 
-    /**
-     * All that the judgement needs. Every volume of the region is read without a filter, since the volume that is looked for
-     * may have lost its tags. Then come the instances that hold etcd volumes, and the snapshots that etcd volumes came from.
-     */
-    @Override
-    public Facts facts() {
-        return facts(Set.of());
-    }
-
-    /** The same without records, for who reads all records anyway. */
+    /** Like {@link #facts()} without records, for who reads all records anyway. */
     public Facts volumesAndNodes() {
         List<Volume> volumes = volumes();
         return around(volumes, volumes.stream().filter(Ec2Queries::isEtcd).toList(), NOTHING);
     }
 
-    /** The same, and as much of further volumes that the operator named by hand. */
     @Override
     public Facts facts(Set<String> also) {
         return facts(also, any -> { });

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 
 import tags.CopiedTags;
 import account.Snapshot;
-import account.VolumeRequest;
 import process.Stop;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.CreateSnapshotsRequest;
@@ -25,6 +24,7 @@ import software.amazon.awssdk.services.ec2.model.SnapshotInfo;
 import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import account.SnapshotRecord;
+import account.VolumeSpec;
 import aws.AwsFailure;
 import aws.Backoff;
 import aws.Connection;
@@ -95,21 +95,21 @@ public final class Ec2Writer {
      *
      * @param rate the speed in MiB/s at which the snapshot's data is loaded; 0 leaves the speed to EC2
      */
-    public String createVolume(VolumeRequest spec, int rate, Map<String, String> tags, String token) {
+    public String createVolume(VolumeSpec spec, int rate, Map<String, String> tags, String token) {
         CreateVolumeRequest request = volume(spec, tags).volumeInitializationRate(orNull(rate)).clientToken(token).build();
         String what = spec.snapshot().isEmpty() ? "in " + spec.zone() : "from " + spec.snapshot();
         return made("creating a volume " + what, () -> present(ec2.createVolume(request).volumeId(), "volumeId"));
     }
 
-    private static CreateVolumeRequest.Builder volume(VolumeRequest spec, Map<String, String> tags) {
+    private static CreateVolumeRequest.Builder volume(VolumeSpec spec, Map<String, String> tags) {
         return CreateVolumeRequest.builder()
-                .availabilityZone(spec.zone()).size(spec.sizeGib()).volumeType(spec.type())
-                .iops(orNull(spec.iops())).throughput(orNull(spec.throughput()))
+                .availabilityZone(spec.zone()).size(spec.settings().sizeGib()).volumeType(spec.settings().type())
+                .iops(orNull(spec.settings().iops())).throughput(orNull(spec.settings().throughput()))
                 .encrypted(spec.encrypted() ? true : null).kmsKeyId(orNull(spec.kmsKey()))
                 .snapshotId(orNull(spec.snapshot())).tagSpecifications(specified(ResourceType.VOLUME, tags));
     }
 
-    public void tryCreateVolume(VolumeRequest spec, Map<String, String> tags) {
+    public void tryCreateVolume(VolumeSpec spec, Map<String, String> tags) {
         dryRun("CreateVolume in " + spec.zone(), () -> ec2.createVolume(volume(spec, tags).dryRun(true).build()));
     }
 

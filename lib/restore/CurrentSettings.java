@@ -4,6 +4,7 @@ import account.Snapshot;
 import account.SnapshotRecord;
 import account.Volume;
 import account.VolumeSettings;
+import account.VolumeSpec;
 
 import cluster.EtcdCluster;
 import cluster.Facts;

@@ -2,6 +2,8 @@ package restore;
 
 import account.Volume;
 import account.VolumeSettings;
+import account.VolumeSpec;
+import account.VolumeSpec.Wish;
 
 import cluster.EtcdCluster;
 import cluster.Ledger;
@@ -12,7 +14,6 @@ import report.Problem;
 import restore.Restore.NewVolume;
 import restore.RestoreRequest.MemberSource;
 import restore.RestoreRequest.Stage;
-import restore.VolumeSpec.Wish;
 
 import sets.Labels;
 

@@ -49,11 +49,8 @@ public record Proposal(
         this(kind, facts, cluster, plan, refusals, words, Optional.empty());
     }
 
-    /** A copy with additional refusals. */
-    public Proposal refusing(List<Problem> more) {
-        List<Problem> all = new ArrayList<>(refusals);
-        all.addAll(more);
-        return new Proposal(kind, facts, cluster, plan, all, words, restore);
+    public Proposal withRefusals(List<Problem> others) {
+        return new Proposal(kind, facts, cluster, plan, others, words, restore);
     }
 
     /** A copy in which the refusals with this code have another hint. */
@@ -61,7 +58,7 @@ public record Proposal(
         List<Problem> all = new ArrayList<>(refusals);
         all.replaceAll(old ->
                 old.is(code) ? Problem.error(code, old.resource(), old.summary(), hint) : old);
-        return new Proposal(kind, facts, cluster, plan, all, words, restore);
+        return withRefusals(all);
     }
 
     /** Whether the command is accepted and has something left to change. */

@@ -1,6 +1,7 @@
 package restore;
 
 import account.Snapshot;
+import account.VolumeSpec;
 
 import cluster.Clusters;
 import cluster.CommandWords;

@@ -77,7 +77,15 @@ public final class RecoveryPoints {
         boolean isCurrent = RecoveryPoint.haveAllWrites(survivors.size(), request.members().size());
         boolean goesBack = source.isPresent() && (!isCurrent || loss == DataLoss.POSSIBLE);
         return new RecoveryPoint(
-                request.cluster(), request.etcd(), source, survivors, discarded(), loss, goesBack);
+                request.cluster(),
+                request.etcd(),
+                source,
+                survivors,
+                discarded(),
+                loss,
+                goesBack,
+                false,
+                Optional.empty());
     }
 
     private DataLoss loss(List<String> survivors) {

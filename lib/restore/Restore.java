@@ -4,6 +4,7 @@ import account.Snapshot;
 import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
+import account.VolumeSpec;
 
 import cluster.EtcdCluster;
 import cluster.Facts;
@@ -200,7 +201,7 @@ public final class Restore {
     public long loadSeconds(int rate) {
         long longest = 0;
         for (NewVolume volume : newVolumes().values()) {
-            long mib = volume.spec().sizeGib() * 1024L;
+            long mib = volume.spec().settings().sizeGib() * 1024L;
             longest = Math.max(longest, rate == 0 ? 0 : (mib - 1) / rate + 1);
         }
         return longest;

@@ -2,6 +2,7 @@ package restore;
 
 import account.Snapshot;
 import account.Volume;
+import account.VolumeSpec;
 
 import report.Problem;
 
@@ -9,6 +10,7 @@ import tags.Generation;
 import tags.Membership;
 import tags.ReportCode;
 import tags.VolumeName;
+import tags.Worded;
 
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +45,7 @@ public record RestoreRequest(
         boolean isFromSet) {
 
     /** Which members get their volumes in this run. */
-    public enum Stage {
+    public enum Stage implements Worded {
         /**
          * Exactly a quorum of survivors and newest snapshots, so that the longest WAL wins the
          * election.
@@ -52,12 +54,7 @@ public record RestoreRequest(
         /** The other members, once the quorum has a leader. */
         REST,
         /** All members at once. */
-        ALL;
-
-        /** The value on the command line. */
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        ALL
     }
 
     /** A safety check that the operator disabled. */

@@ -3,6 +3,7 @@ package restore;
 import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
+import account.VolumeSpec;
 
 import cluster.CommandWords;
 import cluster.EtcdCluster;
@@ -118,8 +119,8 @@ public record SpecComparison(
 
     /** Present if the volume is larger than the spec says. */
     private Optional<String> sizeEdit() {
-        return spec.filter(member -> member.sizeGib() < volume.sizeGib())
-                .map(member -> "set volumeSize: " + volume.sizeGib());
+        return spec.filter(member -> member.sizeGib() < volume.settings().sizeGib())
+                .map(member -> "set volumeSize: " + volume.settings().sizeGib());
     }
 
     /**

@@ -1,7 +1,6 @@
 package restore;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
 
@@ -135,10 +134,10 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
 
     /** The volume from which this one got its data, unless that data is older than this time. */
     private Optional<String> sourceSince(Instant time, Volume volume) {
-        if (isFromSnapshot(volume)) {
-            return originSince(time, volume).map(SnapshotRecord::sourceVolume);
-        }
-        return Optional.of(volume.snapshot()).filter(id -> !volume.createdAt().isBefore(time));
+        return ledger.facts()
+                .beganWith(volume)
+                .filter(began -> !began.isBefore(time))
+                .flatMap(began -> ledger.facts().sourceOf(volume));
     }
 
     /** The volume's source snapshot, unless it is older than this time. */

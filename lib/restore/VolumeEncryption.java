@@ -3,6 +3,7 @@ package restore;
 import account.Snapshot;
 import account.Trace;
 import account.Volume;
+import account.VolumeSpec;
 
 import cluster.Ledger;
 import cluster.MemberSpec;

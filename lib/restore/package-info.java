@@ -32,8 +32,6 @@
 //SOURCES VolumeEncryption.java
 //SOURCES VolumeGuards.java
 //SOURCES VolumeLabels.java
-//SOURCES VolumeLimits.java
-//SOURCES VolumeSpec.java
 
 /**
  * How a cluster is brought back: volumes from snapshots, and tags that are right again. When either must be refused, and how

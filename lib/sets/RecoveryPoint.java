@@ -75,26 +75,6 @@ public record RecoveryPoint(
         discarded = List.copyOf(discarded);
     }
 
-    public RecoveryPoint(
-            String cluster,
-            String etcd,
-            Optional<Source> source,
-            List<String> survivors,
-            List<String> discarded,
-            DataLoss loss,
-            boolean revisionGoesBack) {
-        this(
-                cluster,
-                etcd,
-                source,
-                survivors,
-                discarded,
-                loss,
-                revisionGoesBack,
-                false,
-                Optional.empty());
-    }
-
     /** The same data, at a revision above any that clients have seen. */
     public RecoveryPoint bumped() {
         return new RecoveryPoint(

@@ -8,34 +8,11 @@ import sets.RecoveryPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** A step that runs one of our commands. */
 public sealed interface CommandStep extends Step {
-    /** The commands that can be a step. */
-    enum Command {
-        SNAPSHOT_ALL,
-        VERIFY_QUORUM_VOLUMES,
-        INSPECT_SNAPSHOT,
-        FIX_TAGS,
-        RESTORE_VOLUME;
-
-        /** The name in the catalog. */
-        public String alias() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
-    Command command();
-
-    List<String> arguments();
-
-    /** The command line. */
-    default List<String> words() {
-        List<String> words = new ArrayList<>(List.of(command().alias()));
-        words.addAll(arguments());
-        return words;
-    }
+    /** The command line, which begins with the command's name in the catalog. */
+    List<String> words();
 
     /** Snapshots every etcd volume. */
     record Save(String cluster, String does, boolean isKept) implements CommandStep {
@@ -45,15 +22,10 @@ public sealed interface CommandStep extends Step {
         }
 
         @Override
-        public Command command() {
-            return Command.SNAPSHOT_ALL;
-        }
-
-        @Override
-        public List<String> arguments() {
+        public List<String> words() {
             return isKept
-                    ? List.of("--cluster", cluster, "--keep-for", "30d")
-                    : List.of("--cluster", cluster);
+                    ? List.of("snapshot-all", "--cluster", cluster, "--keep-for", "30d")
+                    : List.of("snapshot-all", "--cluster", cluster);
         }
 
         @Override
@@ -70,28 +42,19 @@ public sealed interface CommandStep extends Step {
     record Verify(String cluster, boolean inspects, String does, int seconds)
             implements CommandStep {
         @Override
-        public Command command() {
-            return Command.VERIFY_QUORUM_VOLUMES;
-        }
-
-        @Override
-        public List<String> arguments() {
+        public List<String> words() {
             return inspects
-                    ? List.of("--cluster", cluster, "--inspect")
-                    : List.of("--cluster", cluster);
+                    ? List.of("verify-quorum-volumes", "--cluster", cluster, "--inspect")
+                    : List.of("verify-quorum-volumes", "--cluster", cluster);
         }
     }
 
     /** Waits until the cluster is healthy, for at most this time. */
     record Wait(String cluster, Duration limit, String does) implements CommandStep {
         @Override
-        public Command command() {
-            return Command.VERIFY_QUORUM_VOLUMES;
-        }
-
-        @Override
-        public List<String> arguments() {
-            return List.of("--cluster", cluster, "--wait", limit.toMinutes() + "m");
+        public List<String> words() {
+            String minutes = limit.toMinutes() + "m";
+            return List.of("verify-quorum-volumes", "--cluster", cluster, "--wait", minutes);
         }
 
         @Override
@@ -103,15 +66,11 @@ public sealed interface CommandStep extends Step {
     /** Reads snapshots that belong to no snapshot set. */
     record Inspect(String cluster, List<String> snapshots) implements CommandStep {
         @Override
-        public Command command() {
-            return Command.INSPECT_SNAPSHOT;
-        }
-
-        @Override
-        public List<String> arguments() {
-            List<String> arguments = new ArrayList<>(snapshots);
-            arguments.addAll(List.of("--cluster", cluster));
-            return arguments;
+        public List<String> words() {
+            List<String> words = new ArrayList<>(List.of("inspect-snapshot"));
+            words.addAll(snapshots);
+            words.addAll(List.of("--cluster", cluster));
+            return words;
         }
 
         @Override
@@ -133,21 +92,12 @@ public sealed interface CommandStep extends Step {
     record Change(Proposal proposal, boolean inspects, String does, int seconds)
             implements CommandStep {
         @Override
-        public Command command() {
-            return switch (proposal.kind()) {
-                case FIX_TAGS, RETIRE -> Command.FIX_TAGS;
-                case RESTORE, CREATE_EMPTY, ROLLBACK -> Command.RESTORE_VOLUME;
-            };
-        }
-
-        @Override
-        public List<String> arguments() {
-            List<String> arguments =
-                    new ArrayList<>(proposal.words().subList(1, proposal.words().size()));
+        public List<String> words() {
+            List<String> words = new ArrayList<>(proposal.words());
             if (inspects) {
-                arguments.add("--inspect");
+                words.add("--inspect");
             }
-            return arguments;
+            return words;
         }
 
         /** A waiting node attaches a new volume as soon as it has its discovery tags. */

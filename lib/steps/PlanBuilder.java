@@ -2,6 +2,7 @@ package steps;
 
 import account.Instance;
 import account.SnapshotRecord;
+import account.VolumeSpec;
 
 import cluster.Content;
 import cluster.EtcdCluster;
@@ -16,7 +17,6 @@ import report.Problem;
 import restore.Proposal;
 import restore.Proposal.Kind;
 import restore.Proposals;
-import restore.VolumeSpec;
 
 import sets.SetProof;
 import sets.SnapshotSet;

@@ -37,16 +37,12 @@ public final class RecoveryPlanner {
     private RecoveryPlanner() {}
 
     /**
-     * The steps in order. Empty if every member runs on a usable volume.
+     * The steps in order, with the advice that is printed with them. There are none if every member
+     * runs on a usable volume.
      *
      * @param done the changes that a command has just made
      * @param maxSteps how many steps the caller needs, at most {@link #MAX_STEPS}
      */
-    public static List<Step> from(PlanningState state, List<PlannedChange> done, int maxSteps) {
-        return plan(state, done, maxSteps).steps();
-    }
-
-    /** The steps of {@link #from}, with the advice that is printed with them. */
     public static Recovery plan(PlanningState state, List<PlannedChange> done, int maxSteps) {
         PlanBuilder plan = new PlanBuilder(state);
         List<Step> afterRetag = RestartAfterRetag.steps(done, plan.ledger(), state.now());
@@ -94,7 +90,7 @@ public final class RecoveryPlanner {
             return Optional.empty();
         }
         PlanningState inspected = state.with(report.afterInspection(state.facts()));
-        return from(inspected.selecting(Set.of(etcd)), List.of(), MAX_STEPS).stream()
+        return plan(inspected.selecting(Set.of(etcd)), List.of(), MAX_STEPS).steps().stream()
                 .filter(step -> step.restoresQuorum(etcd))
                 .flatMap(step -> step.recoveryPoints().stream())
                 .flatMap(point -> point.source().stream())

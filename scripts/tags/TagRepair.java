@@ -52,14 +52,7 @@ public final class TagRepair {
         report.count("refusals", fixes.refusals().size());
         DuplicateChoices choices = new DuplicateChoices(ops, facts, cluster, fixes);
         List<Problem> refusals = fixes.refusals().stream().map(choices::addTo).toList();
-        return new Proposal(
-                Proposal.Kind.FIX_TAGS,
-                facts,
-                cluster,
-                fixes.plan(),
-                refusals,
-                List.of(),
-                Optional.empty());
+        return fixes.proposal().withRefusals(refusals);
     }
 
     public Proposal proposeAgain(Facts now) {

@@ -2,6 +2,7 @@ package scripts.volumes;
 
 import account.Snapshot;
 import account.SnapshotRecord;
+import account.VolumeSpec;
 
 import cluster.Facts;
 import cluster.MemberSpec;
@@ -15,7 +16,6 @@ import report.Problem;
 import restore.Restore;
 import restore.Restore.NewVolume;
 import restore.SpecComparison;
-import restore.VolumeSpec;
 
 import tags.VolumeName;
 

@@ -1,7 +1,8 @@
 package scripts.volumes;
 
+import account.VolumeSpec;
+
 import restore.Restore.NewVolume;
-import restore.VolumeSpec;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package scripts.volumes;
 
 import account.Snapshot;
+import account.VolumeSpec;
 
 import apply.VolumeChanges;
 
@@ -16,7 +17,6 @@ import restore.Proposal;
 import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
-import restore.VolumeSpec;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;

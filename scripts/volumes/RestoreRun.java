@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import account.VolumeSpec.Wish;
+
 import apply.VolumeChanges;
 
 import change.ChangeMaker.Workaround;
@@ -30,7 +32,6 @@ import restore.Proposal;
 import restore.RecoveryPoints;
 import restore.Restore;
 import restore.RestoreRequest.GuardOverride;
-import restore.VolumeSpec.Wish;
 
 import sets.DeletedData;
 import sets.RecoveryPoint;
@@ -313,6 +314,6 @@ public final class RestoreRun {
         if (!plan.isYes() || !proposal.refusals().isEmpty() || proposal.restore().isEmpty()) {
             return proposal;
         }
-        return proposal.refusing(proposal.restore().get().refusalsToAct(plan.isNamed()));
+        return proposal.withRefusals(proposal.restore().get().refusalsToAct(plan.isNamed()));
     }
 }

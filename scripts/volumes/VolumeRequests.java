@@ -1,5 +1,7 @@
 package scripts.volumes;
 
+import account.VolumeSpec;
+
 import aws.AwsFailure;
 import aws.Retries;
 
@@ -9,7 +11,6 @@ import ec2.LabelFallback;
 import report.Problem;
 
 import restore.Restore;
-import restore.VolumeSpec;
 
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import account.VolumeSettings;
+import account.VolumeSpec;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,8 +21,6 @@ import practice.Cloud;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-
-import restore.VolumeSpec;
 
 import scripts.schedule.LambdaHandler;
 
@@ -130,10 +131,10 @@ class AwsLimitsTest {
         try {
             ec2.createVolume(r ->
                     r.availabilityZone(spec.zone())
-                            .size(spec.sizeGib())
-                            .volumeType(spec.type())
-                            .iops(spec.iops() == 0 ? null : spec.iops())
-                            .throughput(spec.throughput() == 0 ? null : spec.throughput()));
+                            .size(spec.settings().sizeGib())
+                            .volumeType(spec.settings().type())
+                            .iops(spec.settings().iops() == 0 ? null : spec.settings().iops())
+                            .throughput(spec.settings().throughput() == 0 ? null : spec.settings().throughput()));
             return true;
         } catch (Ec2Exception refused) {
             return false;
@@ -152,10 +153,7 @@ class AwsLimitsTest {
                             VolumeSpec spec =
                                     new VolumeSpec(
                                             "eu-central-1a",
-                                            size,
-                                            type,
-                                            iops,
-                                            throughput,
+                                            new VolumeSettings(size, type, iops, throughput),
                                             false,
                                             "",
                                             "");

@@ -181,7 +181,7 @@ class AddedMembersTest {
                         set -> SetProof.UNREAD,
                         Map.of(),
                         Instant.parse("2026-01-01T00:00:00Z"));
-        List<Step> steps = RecoveryPlanner.from(state, List.of(), 20);
+        List<Step> steps = RecoveryPlanner.plan(state, List.of(), 20).steps();
         String question = ((QuestionStep) steps.get(steps.size() - 1)).does();
         assertTrue(question.contains("which members main currently has"), question);
     }

@@ -193,7 +193,7 @@ class CopiesOfUntaggedVolumesTest {
                         set -> SetProof.UNREAD,
                         Map.of(),
                         Instant.now());
-        return RecoveryPlanner.from(state, List.of(), RecoveryPlanner.MAX_STEPS);
+        return RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps();
     }
 
     private static Content data(Membership of, String token, int index) {

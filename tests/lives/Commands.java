@@ -3,6 +3,7 @@ package lives;
 import account.Instance;
 import account.SnapshotRecord;
 import account.VolumeSettings;
+import account.VolumeSpec;
 
 import cluster.Clusters;
 import cluster.Content;
@@ -26,7 +27,6 @@ import restore.Restore.NewVolume;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 import restore.TagFixes;
-import restore.VolumeSpec;
 
 import sets.SetProof;
 import sets.SnapshotPlan;
@@ -601,7 +601,7 @@ final class Commands {
     private List<String> wayHome(Facts facts, List<PlannedChange> done) {
         List<String> lines = new ArrayList<>();
         for (Step step :
-                RecoveryPlanner.from(
+                RecoveryPlanner.plan(
                         new steps.PlanningState(
                                 facts,
                                 C,
@@ -612,7 +612,7 @@ final class Commands {
                                 Map.of(),
                                 account.now),
                         done,
-                        1)) {
+                        1).steps()) {
             if (step instanceof CommandStep command) {
                 lines.add("./jbang " + String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {

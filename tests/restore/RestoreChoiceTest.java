@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import cluster.Content;
 import cluster.Facts;
 import account.Volume;
+import account.VolumeSpec;
 import cluster.EtcdCluster;
 import cluster.QuorumJudgement;
 import cluster.Verdict;

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import cluster.Facts;
 import cluster.Ledger;
 import account.Snapshot;
+import account.VolumeSpec;
 import cluster.Findings;
 import cluster.QuorumJudgement;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -371,7 +372,7 @@ public class RestoreDecisionsTest {
             String id = Worlds.id("vol", name);
             made.put(target, id);
             at = at.plusMillis(1);
-            now = now.plus(World.Volume.gp3(id, volume.spec().zone(), volume.spec().sizeGib(), at)
+            now = now.plus(World.Volume.gp3(id, volume.spec().zone(), volume.spec().settings().sizeGib(), at)
                     .encryptedWith(volume.spec().kmsKey())
                     .fromSnapshot(volume.spec().snapshot()).tags(volume.tags()));
         }

@@ -377,8 +377,8 @@ class RecoveryPlannerTest {
         assertEquals(Optional.empty(), sourceOfQuorum(state(Map.of())));
         assertEquals(Optional.of("daily"), sourceOfQuorum(reported));
         assertEquals(
-                RecoveryPlanner.from(state(Map.of()), List.of(), 2).toString(),
-                RecoveryPlanner.from(reported, List.of(), 2).toString());
+                RecoveryPlanner.plan(state(Map.of()), List.of(), 2).steps().toString(),
+                RecoveryPlanner.plan(reported, List.of(), 2).steps().toString());
     }
 
     @Test
@@ -512,7 +512,7 @@ class RecoveryPlannerTest {
     private List<String> steps() {
         PlanningState state = state(Map.of());
         List<String> lines = new ArrayList<>();
-        for (Step step : RecoveryPlanner.from(state, List.of(), RecoveryPlanner.MAX_STEPS)) {
+        for (Step step : RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps()) {
             if (step instanceof CommandStep command) {
                 lines.add(String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {

@@ -24,7 +24,6 @@ import practice.Worlds;
 import report.Problem;
 import restore.Restore;
 import restore.SpecComparison;
-import restore.VolumeSpec;
 import tags.VolumeName;
 import sets.DeletedData;
 import inventory.Freshness;
@@ -40,6 +39,7 @@ import cluster.Clusters;
 import tags.Generation;
 import tags.Reader;
 import account.SnapshotRecord;
+import account.VolumeSpec;
 import restore.RestoreDecisionsTest;
 
 /** All that the decisions say about an account, in lines that people can read and compare. */

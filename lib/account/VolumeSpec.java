@@ -1,9 +1,4 @@
-package restore;
-
-import account.Snapshot;
-import account.Volume;
-import account.VolumeRequest;
-import account.VolumeSettings;
+package account;
 
 import tags.OwnTags;
 
@@ -16,21 +11,11 @@ import java.util.Optional;
 /**
  * The settings of a new volume.
  *
- * @param iops 0 if unknown, or if the type has none
- * @param throughput in MiB/s; 0 if unknown, or if the type has none
  * @param kmsKey empty to let EC2 choose
  * @param snapshot empty for an empty volume
  */
 public record VolumeSpec(
-        String zone,
-        int sizeGib,
-        String type,
-        int iops,
-        int throughput,
-        boolean encrypted,
-        String kmsKey,
-        String snapshot)
-        implements VolumeRequest {
+        String zone, VolumeSettings settings, boolean encrypted, String kmsKey, String snapshot) {
 
     /** The settings that the operator requested instead of the recorded ones. */
     public record Wish(
@@ -67,15 +52,15 @@ public record VolumeSpec(
     /** Why EC2 would reject the volume with the requested settings. */
     public Optional<String> refusal(Wish requested) {
         return VolumeLimits.refusal(
-                type,
-                sizeGib,
-                requested.iops.orElse(iops),
-                requested.throughput.orElse(throughput));
+                settings.type(),
+                settings.sizeGib(),
+                requested.iops.orElse(settings.iops()),
+                requested.throughput.orElse(settings.throughput()));
     }
 
     /** The settings of a volume that exists. */
     public static VolumeSpec of(Volume volume) {
-        return create(
+        return new VolumeSpec(
                 volume.zone(),
                 VolumeSettings.of(volume),
                 volume.encrypted(),
@@ -88,7 +73,7 @@ public record VolumeSpec(
      *
      * @param template a volume of the same etcd cluster, for settings that were not recorded
      */
-    static VolumeSpec of(
+    public static VolumeSpec of(
             Snapshot snapshot, String zone, Optional<Volume> template, Wish requested) {
         boolean isRecorded = snapshot.tags().containsKey(OwnTags.VOLUME_TYPE);
         VolumeSettings recorded = recordedOn(snapshot);
@@ -101,7 +86,7 @@ public record VolumeSpec(
                         .map(Volume::kmsKey)
                         .filter(own -> !own.isEmpty())
                         .orElse(snapshot.kmsKey());
-        return create(
+        return new VolumeSpec(
                 zone,
                 requested.applyTo(
                         isRecorded ? recorded : recorded.orElse(otherwise), isRecordedType),
@@ -111,16 +96,17 @@ public record VolumeSpec(
     }
 
     /** An empty volume like another one, or with kops' own defaults if none is left. */
-    static VolumeSpec emptyLike(Optional<Volume> template, String zone, Wish requested) {
+    public static VolumeSpec emptyLike(Optional<Volume> template, String zone, Wish requested) {
         VolumeSettings known =
                 template.map(VolumeSettings::of).orElse(new VolumeSettings(20, "gp3", 3000, 125));
         boolean encrypted = template.filter(Volume::encrypted).isPresent();
         String key = template.map(Volume::kmsKey).orElse("");
-        return create(zone, requested.applyTo(known, requested.type.isEmpty()), encrypted, key, "");
+        return new VolumeSpec(
+                zone, requested.applyTo(known, requested.type.isEmpty()), encrypted, key, "");
     }
 
     /** The settings of the snapshot's source volume, as far as they were recorded. */
-    static VolumeSettings recordedOn(Snapshot snapshot) {
+    public static VolumeSettings recordedOn(Snapshot snapshot) {
         Map<String, String> tags = snapshot.tags();
         return new VolumeSettings(
                         Math.max(VolumeSettings.number(tags, OwnTags.SIZE_GIB), snapshot.sizeGib()),
@@ -131,48 +117,32 @@ public record VolumeSpec(
     }
 
     /** An empty key leaves the choice to EC2. */
-    VolumeSpec encryptedWith(String key) {
-        return create(zone, settings(), true, key, snapshot);
+    public VolumeSpec encryptedWith(String key) {
+        return new VolumeSpec(zone, settings(), true, key, snapshot);
     }
 
-    VolumeSpec unencrypted() {
-        return create(zone, settings(), false, "", snapshot);
-    }
-
-    public VolumeSettings settings() {
-        return new VolumeSettings(sizeGib, type, iops, throughput);
+    public VolumeSpec unencrypted() {
+        return new VolumeSpec(zone, settings(), false, "", snapshot);
     }
 
     /** The same volume with other settings, except for those that the user has chosen. */
-    VolumeSpec with(VolumeSettings other, Wish requested) {
+    public VolumeSpec with(VolumeSettings other, Wish requested) {
         boolean isSameType = requested.type.orElse(other.type()).equals(other.type());
-        return create(zone, requested.applyTo(other, isSameType), encrypted, kmsKey, snapshot);
-    }
-
-    private static VolumeSpec create(
-            String zone, VolumeSettings settings, boolean encrypted, String key, String snapshot) {
         return new VolumeSpec(
-                zone,
-                settings.sizeGib(),
-                settings.type(),
-                settings.iops(),
-                settings.throughput(),
-                encrypted,
-                key,
-                snapshot);
+                zone, requested.applyTo(other, isSameType), encrypted, kmsKey, snapshot);
     }
 
     /** The predicted volume, once it is available. */
-    Volume volume(String id, Instant createdAt, Map<String, String> tags) {
+    public Volume volume(String id, Instant createdAt, Map<String, String> tags) {
         return new Volume(
                 id,
                 "available",
                 zone,
                 createdAt,
-                sizeGib,
-                type,
-                iops,
-                throughput,
+                settings.sizeGib(),
+                settings.type(),
+                settings.iops(),
+                settings.throughput(),
                 encrypted,
                 kmsKey,
                 snapshot,
@@ -184,13 +154,13 @@ public record VolumeSpec(
     public Map<String, String> reportFields() {
         Map<String, String> reportFields = new LinkedHashMap<>();
         reportFields.put("zone", zone);
-        reportFields.put("size_gib", Integer.toString(sizeGib));
-        reportFields.put("type", type);
-        if (iops > 0) {
-            reportFields.put("iops", Integer.toString(iops));
+        reportFields.put("size_gib", Integer.toString(settings.sizeGib()));
+        reportFields.put("type", settings.type());
+        if (settings.iops() > 0) {
+            reportFields.put("iops", Integer.toString(settings.iops()));
         }
-        if (throughput > 0) {
-            reportFields.put("throughput", Integer.toString(throughput));
+        if (settings.throughput() > 0) {
+            reportFields.put("throughput", Integer.toString(settings.throughput()));
         }
         reportFields.put("encrypted", Boolean.toString(encrypted));
         if (!kmsKey.isEmpty()) {

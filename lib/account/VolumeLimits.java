@@ -1,4 +1,4 @@
-package restore;
+package account;
 
 import java.util.Locale;
 import java.util.Optional;
