@@ -50,8 +50,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.view.Dialogue;
 import scripts.volumes.RestoreValues;
 
-import steps.CommandStep;
-
 import store.BackupStores;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -241,18 +239,17 @@ public final class Recover extends ReportingCommand {
     /** Runs another script as a step of the recovery. */
     private static EtcdReport runCommand(
             Context ops,
-            CommandStep.Command which,
+            String which,
             List<String> given,
             Optional<String> store,
             PrintStream progress) {
         ReportingCommand command =
                 switch (which) {
-                    case SNAPSHOT_ALL -> new SnapshotAll();
-                    case VERIFY_QUORUM_VOLUMES -> new VerifyQuorumVolumes();
-                    case FIX_TAGS -> new FixTags();
-                    case RESTORE_VOLUME -> new RestoreVolume();
-                    case INSPECT_SNAPSHOT ->
-                            throw new IllegalStateException("only suggested, never run");
+                    case "snapshot-all" -> new SnapshotAll();
+                    case "verify-quorum-volumes" -> new VerifyQuorumVolumes();
+                    case "fix-tags" -> new FixTags();
+                    case "restore-volume" -> new RestoreVolume();
+                    default -> throw new IllegalStateException(which + " is only suggested");
                 };
         List<String> arguments = new ArrayList<>(CommandWords.joined(given));
         arguments.addAll(ops.commands().aws().asArguments());

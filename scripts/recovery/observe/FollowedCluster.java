@@ -62,11 +62,6 @@ public final class FollowedCluster implements ClusterSearch {
     }
 
     @Override
-    public Facts facts() {
-        return facts(Set.of());
-    }
-
-    @Override
     public synchronized Facts facts(Set<String> also) {
         followed.addAll(also);
         Facts now =

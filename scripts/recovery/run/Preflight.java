@@ -1,6 +1,7 @@
 package scripts.recovery.run;
 
 import account.Volume;
+import account.VolumeSpec;
 
 import aws.AwsFailure;
 
@@ -17,7 +18,6 @@ import restore.Proposals;
 import restore.Restore;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
-import restore.VolumeSpec;
 
 import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;

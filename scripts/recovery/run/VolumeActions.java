@@ -30,7 +30,6 @@ import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
 import steps.CommandStep;
-import steps.CommandStep.Command;
 
 import tags.ProblemCode;
 
@@ -56,7 +55,7 @@ public final class VolumeActions {
     public interface Commands {
         EtcdReport run(
                 Context ops,
-                Command command,
+                String command,
                 List<String> arguments,
                 Optional<String> stateStore,
                 PrintStream progress);
@@ -269,19 +268,19 @@ public final class VolumeActions {
     }
 
     private EtcdReport run(CommandStep step, List<String> options) {
+        List<String> arguments = new ArrayList<>(step.words());
+        String command = arguments.removeFirst();
         String file =
                 "%s-%d-%s.json"
                         .formatted(
                                 Report.RUN_TIME.format(progress.clock().instant()),
                                 runs.incrementAndGet(),
-                                step.command().alias());
-        List<String> arguments = new ArrayList<>(step.arguments());
+                                command);
         arguments.addAll(options);
         arguments.addAll(List.of("--report", evidence.folder().resolve(file).toString()));
         PrintStream stderr =
                 new PrintStream(new Lines(progress::detail), true, StandardCharsets.UTF_8);
-        EtcdReport report =
-                commands.run(ops, step.command(), arguments, seen.now().stateStore(), stderr);
+        EtcdReport report = commands.run(ops, command, arguments, seen.now().stateStore(), stderr);
         changes.addAll(report.changes().all());
         return report;
     }

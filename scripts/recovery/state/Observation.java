@@ -2,6 +2,7 @@ package scripts.recovery.state;
 
 import account.Instance;
 import account.Volume;
+import account.VolumeSpec;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
@@ -13,7 +14,6 @@ import report.Problem;
 
 import restore.Proposals;
 import restore.RestoreRequest.GuardOverride;
-import restore.VolumeSpec;
 
 import sets.DeletedData;
 import sets.SetProof;

@@ -52,6 +52,8 @@ public record RestorePoint(
                 survivors,
                 List.of(),
                 isWorse ? DataLoss.POSSIBLE : loss,
-                isLower || revisionGoesBack || mayBeBehind);
+                isLower || revisionGoesBack || mayBeBehind,
+                false,
+                Optional.empty());
     }
 }
