@@ -89,8 +89,9 @@ public final class Connection {
         Optional<URI> where = endpoints.of(OF_EC2);
         String found = region.orElseGet(() -> configured(() -> regionOf(profile.isPresent(), endpoints)));
         if (!AwsSettings.isRegion(found)) {
+            // The SDK joins an indented line to the value above it. That line may be a secret that was commented out.
             throw AwsFailure.badSetting(AwsFailure.Kind.NO_REGION, "the region",
-                    AwsSettings.shown(found) + " is not a valid region (example: eu-central-1)");
+                    AwsSettings.shown(found.replaceFirst("%0A.*", "\n...")) + " is not a valid region (example: eu-central-1)");
         }
         Proxies.use(env, where.orElseGet(() -> URI.create("https://ec2." + found + ".amazonaws.com")));
         String home = env.getOrDefault("HOME", System.getProperty("user.home"));

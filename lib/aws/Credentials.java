@@ -34,7 +34,7 @@ final class Credentials implements AwsCredentialsProvider {
     private static final String WHO_AM_I = "aws sts get-caller-identity";
     private static final String OF_CREDENTIALS =
             "aws_(access_key_id|secret_access_key|session_token)|role_arn|source_profile|sso_.*"
-                    + "|credential_(source|process)|web_identity_token_file|login_session";
+                    + "|credential_process|web_identity_token_file|login_session";
 
     /** Without a terminal, the AWS CLI would wait for the MFA code on its input. */
     private static final String EXPORT_CREDENTIALS =

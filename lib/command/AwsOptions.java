@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import aws.AwsSettings;
 import aws.Connection;
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -73,9 +74,8 @@ public final class AwsOptions {
     }
 
     /** The region that options and environment name; {@code *} where nobody would know without asking. */
-    String region(Map<String, String> env) {
-        return Optional.ofNullable(region).or(() -> AwsSettings.region(profile != null, env)).filter(AwsSettings::isRegion)
-                .orElse("*");
+    String region(CommandLine command, Map<String, String> env) {
+        return Optional.ofNullable(region).or(() -> TextForm.Region.ofVariables(command, profile != null, env)).orElse("*");
     }
 
     /** The profile that options and environment name. */

@@ -219,7 +219,8 @@ public final class Context {
         }
         String cluster = options().cluster(env).orElse("");
         Permissions.Task task =
-                new Permissions.Task(spec.name(), aws().region(env), cluster, given);
+                new Permissions.Task(
+                        spec.name(), aws().region(spec.commandLine(), env), cluster, given);
         Map<String, Object> policy = Permissions.policy(task);
         if (List.of().equals(policy.get("Statement"))) {
             throw wrongUsage("--iam-policy: this command makes no AWS calls and needs no policy");

@@ -23,6 +23,9 @@ public final class DurationForm implements ITypeConverter<Duration> {
                     "(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
                             + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
 
+    /** Not allowed at the end, where it would make {@link KeepTime} take "6m," for minutes. */
+    private static final String BETWEEN_PARTS = "(?:(?:[,\\s\\p{Z}]|and )+(?=\\d))?";
+
     private static final Pattern WORDS =
             Pattern.compile(
                     "(?=.)"
@@ -46,7 +49,7 @@ public final class DurationForm implements ITypeConverter<Duration> {
     private static final List<String> NAMES = List.of("w", "d", "h", "m", "s", "ms");
 
     private static String part(String unit) {
-        return "(?:(\\d{1,9})[\\s\\p{Z}]*" + unit + "(?![A-Za-z])(?:[,\\s\\p{Z}]|and )*)?";
+        return "(?:(\\d{1,9})[\\s\\p{Z}]*" + unit + "(?![A-Za-z])" + BETWEEN_PARTS + ")?";
     }
 
     /** Such as 1.5h. With more digits the point may be a thousands separator. */

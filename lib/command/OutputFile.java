@@ -3,6 +3,8 @@ package command;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -18,6 +21,10 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record OutputFile(Path file) {
     static final OutputFile STDOUT = new OutputFile(Path.of("/dev/stdout"));
+
+    /** These cannot be opened again by name if they are sockets, as under systemd. */
+    private static final Map<String, FileDescriptor> STREAMS =
+            Map.of("1", FileDescriptor.out, "2", FileDescriptor.err);
 
     /** Linux gives up after as many (path_resolution(7)). */
     private static final int MAX_LINKS = 40;
@@ -62,6 +69,13 @@ public record OutputFile(Path file) {
     public void write(String text) throws IOException {
         Path target = target();
         byte[] bytes = (text + "\n").getBytes(StandardCharsets.UTF_8);
+        if (isDescriptor(target) && Files.isSameFile(target.getParent(), Path.of("/dev/fd"))) {
+            FileDescriptor own = STREAMS.get(target.getFileName().toString());
+            if (own != null) {
+                new FileOutputStream(own).write(bytes); // It stays open for the rest of the run.
+                return;
+            }
+        }
         if (!isRegularOrNew(target)) {
             Files.write(target, bytes, StandardOpenOption.APPEND);
             return;

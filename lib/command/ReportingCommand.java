@@ -26,6 +26,7 @@ import aws.AwsFailure;
 import aws.Connection;
 import cluster.CommandWords;
 import report.Problem;
+import store.BackupStores;
 import tags.ProblemCode;
 import process.Clock;
 import process.Daemon;
@@ -199,6 +200,9 @@ public abstract class ReportingCommand {
             Context ops = new Context(spec, invocation, console, stop, outer);
             if (answersAboutItself(line, ops)) {
                 return console.ended(0, invocation.again(List.of(args)));
+            }
+            if (spec.findOption("--state-store") != null && !invocation.has("--state-store")) {
+                BackupStores.ofVariable(line, console.env());
             }
             checkFiles(ops);
             checkUsage(ops);

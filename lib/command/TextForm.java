@@ -17,6 +17,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The form that an option's value must have. Only letter case is corrected. Any other mistake is a
@@ -65,6 +66,15 @@ public abstract class TextForm implements ITypeConverter<String> {
         throw wrong(value, otherwise);
     }
 
+    private static String read(
+            CommandLine command, String variable, String value, UnaryOperator<String> form) {
+        try {
+            return form.apply(value);
+        } catch (TypeConversionException wrong) {
+            throw new ParameterException(command, variable + ": " + wrong.getMessage());
+        }
+    }
+
     private static String lowerCaseIf(String regex, String value) {
         String lower = value.toLowerCase(Locale.ROOT);
         return lower.matches(regex) ? lower : value;
@@ -98,14 +108,10 @@ public abstract class TextForm implements ITypeConverter<String> {
 
         /** Reads the variable that kops itself reads. A wrong value is a usage error. */
         public static Optional<String> ofVariable(CommandLine command, Map<String, String> env) {
-            String name = env.getOrDefault("KOPS_CLUSTER_NAME", "").strip();
-            try {
-                return name.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(new ClusterName().convert(name));
-            } catch (TypeConversionException wrong) {
-                throw new ParameterException(command, "KOPS_CLUSTER_NAME: " + wrong.getMessage());
-            }
+            return Optional.of(env.getOrDefault("KOPS_CLUSTER_NAME", "").strip())
+                    .filter(name -> !name.isEmpty())
+                    .map(name ->
+                            read(command, "KOPS_CLUSTER_NAME", name, new ClusterName()::convert));
         }
 
         @Override
@@ -134,6 +140,14 @@ public abstract class TextForm implements ITypeConverter<String> {
 
     /** A custom endpoint may have a region of any name, but a zone is always a mistake. */
     public static final class Region implements ITypeConverter<String> {
+        /** For a region that is written into a policy or schedule, where no call would fail. */
+        public static Optional<String> ofVariables(
+                CommandLine command, boolean isProfileNamed, Map<String, String> env) {
+            String variables = "AWS_REGION or AWS_DEFAULT_REGION";
+            return AwsSettings.region(isProfileNamed, env)
+                    .map(name -> read(command, variables, name, new Region()::convert));
+        }
+
         @Override
         public String convert(String value) {
             String region = lowerCaseIf(AWS_REGION, value);

@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 
 import aws.AwsSettings;
 import aws.Connection;
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import cluster.Clusters;
 import report.Problem;
@@ -143,6 +145,15 @@ public final class BackupStores {
         } catch (IOException | DamagedFile unusable) {
             return Optional.empty();
         }
+    }
+
+    /** A quoted or capitalised S3 URL is a usage error. It would be taken for another kind of store, and not be read. */
+    public static String ofVariable(CommandLine command, Map<String, String> env) {
+        String url = env.getOrDefault(VARIABLE, "").strip();
+        if (url.matches("(?is).*s3://.*") && !url.startsWith("s3://")) {
+            throw new ParameterException(command, VARIABLE + " is not a URL such as s3://my-kops-state");
+        }
+        return url;
     }
 
     /** The state store that the option or the environment names. Empty if neither does. */

@@ -1,7 +1,5 @@
 package scripts.schedule;
 
-import aws.AwsSettings;
-
 import command.DurationForm;
 import command.TextForm;
 
@@ -210,12 +208,14 @@ public final class ScheduleOptions {
     }
 
     private String region(Map<String, String> env) {
-        return region != null ? region : AwsSettings.region(false, env).orElse("");
+        return region != null
+                ? region
+                : TextForm.Region.ofVariables(spec.commandLine(), false, env).orElse("");
     }
 
     private String regionOrWarn(Console console) {
         String named = region(console.env());
-        if (AwsSettings.isRegion(named)) {
+        if (!named.isEmpty()) {
             return named;
         }
         String warning =
@@ -227,11 +227,7 @@ public final class ScheduleOptions {
     /** Empty unless it is in S3. */
     private Optional<String> stateStore(Map<String, String> env) {
         String url =
-                stateStore != null ? stateStore : env.getOrDefault("KOPS_STATE_STORE", "").strip();
-        // Taken for another kind of store, it would yield a schedule that checks no backups.
-        if (url.matches("(?s).+s3://.*")) {
-            throw wrongUsage("KOPS_STATE_STORE is not a URL such as s3://my-kops-state");
-        }
+                stateStore != null ? stateStore : BackupStores.ofVariable(spec.commandLine(), env);
         return url.matches(BackupStores.BUCKET) ? Optional.of(url) : Optional.empty();
     }
 

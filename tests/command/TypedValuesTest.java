@@ -11,10 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import output.Console;
-import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
 
 import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 import scripts.CopySnapshots;
 import scripts.FixTags;
@@ -180,6 +179,38 @@ class TypedValuesTest {
         assertEquals(
                 List.of("--file", " a", "b ", "--report= c", "--export", "d ", "--deep"),
                 List.of(Invocation.prepare(new CommandLine(new InspectSnapshot()), words)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"s3://my-kops-state\"", "S3://my-kops-state"})
+    void a_mistyped_state_store_in_the_environment_is_not_skipped(String url) {
+        Harness.Ran ran =
+                new Harness(null)
+                        .with(Map.of("KOPS_STATE_STORE", url))
+                        .prune("--cluster", "a.tld", "--keep-last", "1");
+        assertEquals(2, ran.code(), ran.err());
+        assertTrue(ran.err().contains("KOPS_STATE_STORE is not a URL"), ran.err());
+    }
+
+    @Test
+    void a_policy_has_the_region_of_the_environment_and_never_a_zone() {
+        Harness.Ran capitals = policyIn("EU-CENTRAL-1");
+        assertTrue(capitals.out().contains("eu-central-1"), capitals.out());
+
+        Harness.Ran zone = policyIn("eu-central-1a");
+        assertEquals(2, zone.code(), zone.out());
+        assertTrue(zone.err().contains("'eu-central-1a' is not a region"), zone.err());
+    }
+
+    private static Harness.Ran policyIn(String region) {
+        String[] args = {"--cluster", "a.tld", "--iam-policy"};
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
+        Map<String, String> env = Map.of("AWS_REGION", region);
+        Console console = new Console(stream, stream, false, false, env, InstantSource.system());
+        int code = new SnapshotAll().run(args, console);
+        String text = out.toString(StandardCharsets.UTF_8);
+        return new Harness.Ran(code, text, text);
     }
 
     @Test

@@ -81,7 +81,7 @@ class InspectBackupsTest {
             assertEquals(List.of(), ran.warnings());
             assertEquals(
                     List.of("ORDER_REVERSED"),
-                    tool.inspect(naming(LATER + "/", "--not-in", EARLIER + "/")).warnings());
+                    tool.inspect(naming(LATER, "--not-in", EARLIER)).warnings());
         }
     }
 

@@ -229,4 +229,11 @@ class OutputFileTest {
         assertTrue(log.contains("Account 123456789012") && log.endsWith("\n}\n"), log);
         assertEquals("healthy", json(Files.readString(folder.resolve("out"))).get("outcome").asString());
     }
+
+    @Test
+    void a_redirected_stdout_is_written_where_it_stands() throws Exception {
+        assertEquals(0, shell("verify -o table --report /dev/stdout >both").code());
+        String both = Files.readString(folder.resolve("both"));
+        assertTrue(both.startsWith("{\n") && both.contains("\n}\nHEALTHY "), both);
+    }
 }

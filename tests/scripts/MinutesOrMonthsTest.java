@@ -10,6 +10,7 @@ import static scripts.SetHistory.start;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.Worlds;
@@ -58,5 +59,14 @@ class MinutesOrMonthsTest {
                 ScheduledSettingsTest.scheduled(
                         ScheduledSettingsTest.SHELL, "--template", "--keep-within", typed);
         assertTrue(ran.out().contains("--keep-within\\\",\\\"" + passed + "\\\""), ran.out());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6m,", "6m\u00a0", "6m and "})
+    void months_with_something_after_them_are_not_taken_for_minutes(String typed) {
+        Harness.Ran ran =
+                new Harness(null).prune("--cluster", Worlds.CLUSTER, "--keep-within", typed);
+        assertEquals(2, ran.code(), ran.err());
+        assertTrue(ran.err().contains("is not a duration"), ran.err());
     }
 }

@@ -256,7 +256,7 @@ class ScheduledCopiesTest {
         "--template --kms-key alias/a, requires --to-region",
         "--template --region eu-west-1 --to-region eu-west-1, must differ",
         "--template --to-region eu-west-1 --kms-key arn:aws:kms:us-east-1:123456789012:key/a, must be in eu-west-1",
-        "--template --region eu-west-1 --to-region eu-west-1a, must differ",
+        "--template --region eu-west-1 --to-region eu-west-1a, is not a region",
         "--template --to-region eu-west1, is not a region",
         "--dockerfile --to-region eu-west-1, require --template"
     })
@@ -264,12 +264,5 @@ class ScheduledCopiesTest {
         Harness.Ran ran = scheduled(typed);
         assertEquals(2, ran.code());
         assertTrue(ran.err().contains(why), ran.err());
-    }
-
-    @Test
-    void a_zone_as_the_destination_means_its_region() {
-        Harness.Ran ran = scheduled("--template --to-region eu-west-1a");
-        assertEquals(0, ran.code(), ran.err());
-        assertEquals(scheduled("--template --to-region eu-west-1").out(), ran.out());
     }
 }

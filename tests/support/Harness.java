@@ -238,7 +238,9 @@ public final class Harness {
 
     /** Runs a command line that needs no nodes and has no quoted word, as typed or as a report prints it. */
     public Ran paste(String line) {
-        String[] words = line.replaceFirst("^\\S*jbang ", "").replaceAll(" --endpoint-url \\S+", "").split(" ");
+        String own = line.replaceFirst("^\\S*jbang ", "").replaceAll(" --endpoint-url \\S+", "");
+        String[] words = Arrays.stream(own.split(" (?=[^']*(?:'[^']*'[^']*)*$)")) // not within quotes
+                .map(word -> word.replaceFirst("^'([^']*)'$", "$1")).toArray(String[]::new);
         String[] args = Arrays.copyOfRange(words, 1, words.length);
         return switch (words[0].replace("@ops", "")) {
             case "snapshot-all" -> snapshotAll(args);

@@ -15,6 +15,7 @@ import scripts.recovery.state.StagedData;
 
 import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
+
 import tags.ProblemCode;
 
 import java.time.Instant;
@@ -151,7 +152,9 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 restore.survivors(),
                 List.of(),
                 isWorse ? DataLoss.POSSIBLE : restore.loss(),
-                isLower || restore.revisionGoesBack() || mayBeBehind);
+                isLower || restore.revisionGoesBack() || mayBeBehind,
+                false,
+                Optional.empty());
     }
 
     private boolean isBumped(String etcd) {
