@@ -13,7 +13,7 @@ import tags.Tagged;
  * @param progress percent, 0 to 100
  * @param tier     `standard`, or `archive` (up to 72 hours before it can be used)
  * @param record   what the tags say. It is read once, because a plan asks thousands of snapshots many times
- * @param source   the volume that the tags name, or else {@code volume}
+ * @param source   the volume that the tags name, or else {@code volume}. A copy names none of ours (CopySnapshot: "an arbitrary volume ID")
  */
 public record Snapshot(
         String id, String volume, String state, int progress, Instant startAt, int sizeGib, boolean encrypted,

@@ -34,10 +34,6 @@ public record SnapshotRecord(
     private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST,
             OwnTags.KEEP_UNTIL, OwnTags.COPY_OF);
 
-    public static SnapshotRecord of(Snapshot snapshot) {
-        return snapshot.record();
-    }
-
     public static SnapshotRecord of(Map<String, String> tags) {
         Optional<String> live = isOurs(tags) ? Optional.empty() : etcdKey(tags);
         return new SnapshotRecord(
@@ -101,11 +97,6 @@ public record SnapshotRecord(
                 s.encrypted(), s.kmsKey().intern(), s.tier().intern(), s.account().intern(), kept, s.stateMessage());
     }
 
-    /** The record comes first: a copied snapshot names no volume of ours (CopySnapshot: "an arbitrary volume ID"). */
-    public static String sourceVolume(Snapshot snapshot) {
-        return snapshot.source();
-    }
-
     static Optional<String> sourceVolume(Map<String, String> tags) {
         return tag(tags, OwnTags.SOURCE_VOLUME);
     }
@@ -138,7 +129,7 @@ public record SnapshotRecord(
 
     /** The same, even if snapshot-all took the volume for empty. */
     public static boolean isLateOnNode(Snapshot snapshot, Volume volume) {
-        return sourceVolume(snapshot).equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume)
+        return snapshot.source().equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume)
                 && snapshot.startAt().isAfter(volume.createdAt().plus(SETTLED));
     }
 
@@ -186,12 +177,12 @@ public record SnapshotRecord(
 
     /** Whether the snapshot was taken while the volume was attached to nothing, and holds all that was written until then. */
     public static boolean isOfVolumeAtRest(Snapshot snapshot, Volume volume) {
-        return snapshot.tags().containsKey(OwnTags.AT_REST) && sourceVolume(snapshot).equals(volume.id());
+        return snapshot.tags().containsKey(OwnTags.AT_REST) && snapshot.source().equals(volume.id());
     }
 
     /** Whether snapshot-all took it while a node held the volume. */
     public static boolean isOfVolumeOnNode(Snapshot snapshot, Volume volume) {
-        return sourceVolume(snapshot).equals(volume.id()) && isOwn(snapshot) && !isOfVolumeAtRest(snapshot, volume);
+        return snapshot.source().equals(volume.id()) && isOwn(snapshot) && !isOfVolumeAtRest(snapshot, volume);
     }
 
     /** Whether snapshot-all took it. Another tool may have copied our tags, and adds its own in a name space of AWS. */

@@ -192,7 +192,7 @@ public final class BlankSuspects {
     private boolean isOnlyVolumeAt(Origin origin, Instant time) {
         boolean hadOther =
                 origin.memberSnapshots().stream()
-                        .filter(s -> !SnapshotRecord.sourceVolume(s).equals(origin.volume().id()))
+                        .filter(s -> !s.source().equals(origin.volume().id()))
                         .anyMatch(s -> s.startAt().isAfter(origin.createdAt()));
         return origin.createdAt().isBefore(time)
                 && !origins.facts().isBlank(origin.volume().id())

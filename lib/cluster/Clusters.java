@@ -120,7 +120,7 @@ public final class Clusters {
         Optional<Snapshot> origin = facts.originOf(copy);
         Optional<String> retiredBy = facts.volume(source).flatMap(volume -> volume.tag(OwnTags.RETIRED_BY));
         if (retiredBy.isPresent()) {
-            return retiredBy.map(OwnTags::sourceOf).equals(origin.map(SnapshotRecord::of).flatMap(SnapshotRecord::set));
+            return retiredBy.map(OwnTags::sourceOf).equals(origin.map(Snapshot::record).flatMap(SnapshotRecord::set));
         }
         Instant copiedAt = facts.beganWith(copy).orElseThrow();
         return !replacedZones.contains(copy.zone()) && !facts.isSavedAfter(source, copiedAt);
@@ -192,10 +192,10 @@ public final class Clusters {
     /** The ids of the volumes that the cluster has, of those that they were made of, and of all that snapshots recorded. */
     public SortedSet<String> everHad(String cluster) {
         SortedSet<String> ids = new TreeSet<>();
-        records(cluster).forEach(record -> ids.add(SnapshotRecord.sourceVolume(record)));
+        records(cluster).forEach(record -> ids.add(record.source()));
         for (Volume volume : volumes(cluster)) {
             ids.add(volume.id());
-            facts.originOf(volume).ifPresent(origin -> ids.add(SnapshotRecord.sourceVolume(origin)));
+            facts.originOf(volume).ifPresent(origin -> ids.add(origin.source()));
         }
         ids.remove(SnapshotRecord.OF_COPY);
         return ids;
@@ -227,7 +227,7 @@ public final class Clusters {
         for (Snapshot snapshot : recorded) {
             boolean isRecent = snapshot.startAt().plus(SnapshotRecord.SETTLED).isAfter(newest);
             if (isRecent || isOfEvents(snapshot)) {
-                SnapshotRecord.of(snapshot).etcd().ifPresent(etcds::add);
+                snapshot.record().etcd().ifPresent(etcds::add);
             }
         }
         if (memberSnapshots(cluster).stream().anyMatch(snapshot -> snapshot.member().etcd().equals("events"))) {
@@ -250,7 +250,7 @@ public final class Clusters {
     }
 
     private static boolean isOfEvents(Snapshot snapshot) {
-        return SnapshotRecord.of(snapshot).etcd().equals(Optional.of("events"));
+        return snapshot.record().etcd().equals(Optional.of("events"));
     }
 
     /** Whether `kops update` finds another volume where it looks for this one: by Name and KubernetesCluster alone. */

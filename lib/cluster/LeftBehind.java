@@ -55,7 +55,7 @@ public final class LeftBehind {
                 volumesHere.add(snapshot.volume());
                 if (!snapshot.tags().containsKey(OwnTags.AT_REST)
                         && !SnapshotRecord.isMaybeEmpty(snapshot)) {
-                    see(SnapshotRecord.of(snapshot), snapshot.startAt());
+                    see(snapshot.record(), snapshot.startAt());
                 }
             }
         }
@@ -93,7 +93,7 @@ public final class LeftBehind {
         Map<String, String> latest = new TreeMap<>();
         for (Snapshot copy :
                 in(facts).stream().sorted(Comparator.comparing(Snapshot::startAt)).toList()) {
-            SnapshotRecord record = SnapshotRecord.of(copy);
+            SnapshotRecord record = copy.record();
             record.set().ifPresent(set -> latest.put(record.cluster().orElseThrow(), set));
         }
         return clusters.stream()
@@ -121,11 +121,10 @@ public final class LeftBehind {
     }
 
     private boolean includes(Snapshot copy) {
-        if (volumesHere.contains(SnapshotRecord.sourceVolume(copy))
-                || SnapshotRecord.hidesItsAge(copy)) {
+        if (volumesHere.contains(copy.source()) || SnapshotRecord.hidesItsAge(copy)) {
             return false;
         }
-        SnapshotRecord record = SnapshotRecord.of(copy);
+        SnapshotRecord record = copy.record();
         Instant at = copy.startAt();
         Optional<Instant> last =
                 Optional.ofNullable(seenHere.get(member(record))).map(times -> times.lower(at));

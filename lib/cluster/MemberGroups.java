@@ -94,7 +94,7 @@ final class MemberGroups {
     private static Map<String, Set<String>> lastRecordedZones(Ledger ledger) {
         Map<String, Snapshot> newest = new HashMap<>();
         for (Snapshot snapshot : ledger.clusters().records(ledger.cluster())) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
+            SnapshotRecord record = snapshot.record();
             boolean isGuessed = SnapshotRecord.isZoneGuessed(snapshot);
             if (!isGuessed && record.member().isPresent() && record.zone().isPresent()) {
                 newest.merge(
@@ -104,8 +104,8 @@ final class MemberGroups {
             }
         }
         Map<String, Set<String>> zones = new HashMap<>();
-        newest.forEach((member, last) ->
-                zones.put(member, Set.of(SnapshotRecord.of(last).zone().orElseThrow())));
+        newest.forEach(
+                (member, last) -> zones.put(member, Set.of(last.record().zone().orElseThrow())));
         return zones;
     }
 }

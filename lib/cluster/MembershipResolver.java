@@ -432,7 +432,7 @@ final class MembershipResolver {
     private List<Snapshot> records(Set<String> members) {
         List<Snapshot> records = new ArrayList<>(clusters.records(cluster, etcd));
         records.removeIf(SnapshotRecord::hidesItsAge);
-        records.removeIf(s -> SnapshotRecord.of(s).member().filter(members::contains).isEmpty());
+        records.removeIf(s -> s.record().member().filter(members::contains).isEmpty());
         return records;
     }
 
@@ -442,7 +442,7 @@ final class MembershipResolver {
      * list, even from leftover volumes. The recorded and the copied list must therefore agree.
      */
     private List<String> recordedList(Snapshot snapshot) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        SnapshotRecord record = snapshot.record();
         List<String> recorded = record.members().orElse(List.of());
         String copied = snapshot.tags().getOrDefault(EtcdTag.key(etcd), "");
         Optional<EtcdTag> tag = EtcdTag.parse(etcd, copied);
@@ -519,9 +519,9 @@ final class MembershipResolver {
     private SortedSet<String> recorded() {
         SortedSet<String> recorded = new TreeSet<>();
         for (Snapshot snapshot : clusters.records(cluster, etcd)) {
-            Optional<Volume> source = facts.volume(SnapshotRecord.sourceVolume(snapshot));
+            Optional<Volume> source = facts.volume(snapshot.source());
             if (source.filter(clusters::isUnclaimed).isPresent()) {
-                SnapshotRecord.of(snapshot).members().ifPresent(recorded::addAll);
+                snapshot.record().members().ifPresent(recorded::addAll);
             }
         }
         return recorded;

@@ -97,7 +97,7 @@ public final class NewerData {
 
     private boolean isOfSuccessor(Snapshot snapshot, Claim claim) {
         Volume volume = claim.volume();
-        String source = SnapshotRecord.sourceVolume(snapshot);
+        String source = snapshot.source();
         if (!facts.isGone(source)) {
             return false;
         }

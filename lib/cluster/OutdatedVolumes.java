@@ -65,9 +65,8 @@ record OutdatedVolumes(Origins origins, int quorum) {
         Instant since = last.map(Snapshot::startAt).orElse(origin.createdAt());
         others.removeIf(snapshot -> !snapshot.startAt().isAfter(since));
         // A set that has both was taken while there were two volumes, and shows no change.
-        Optional<String> set = last.flatMap(snapshot -> SnapshotRecord.of(snapshot).set());
-        others.removeIf(
-                snapshot -> set.isPresent() && SnapshotRecord.of(snapshot).set().equals(set));
+        Optional<String> set = last.flatMap(snapshot -> snapshot.record().set());
+        others.removeIf(snapshot -> set.isPresent() && snapshot.record().set().equals(set));
         others.removeIf(SnapshotRecord::hidesItsAge);
         // A volume that is another member's today had this member's tags by mistake.
         for (Origin sibling : origins.all()) {
@@ -77,6 +76,6 @@ record OutdatedVolumes(Origins origins, int quorum) {
     }
 
     private static boolean isOf(Snapshot snapshot, Origin origin) {
-        return SnapshotRecord.sourceVolume(snapshot).equals(origin.volume().id());
+        return snapshot.source().equals(origin.volume().id());
     }
 }

@@ -62,7 +62,7 @@ final class Recorded {
         }
         Membership member = record.membership().get();
         Owner owner = new Owner(record.cluster().get(), member);
-        String volume = SnapshotRecord.sourceVolume(snapshot);
+        String volume = snapshot.source();
         Optional<VolumeName> name = VolumeName.of(snapshot);
         if (name.isPresent()) {
             if (!name.get().membership().equals(member)) {

@@ -51,7 +51,7 @@ record Removals(Ledger ledger, String etcd) {
     private boolean wasOneOfSeveral(String member) {
         Stream<List<String>> ofSnapshots =
                 ledger.clusters().records(ledger.cluster(), etcd).stream()
-                        .flatMap(snapshot -> SnapshotRecord.of(snapshot).members().stream());
+                        .flatMap(snapshot -> snapshot.record().members().stream());
         Stream<List<String>> ofVolumes =
                 ledger.ownVolumes().stream()
                         .flatMap(volume -> EtcdTag.listedOn(volume).stream())

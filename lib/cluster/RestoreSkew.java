@@ -1,7 +1,5 @@
 package cluster;
 
-import account.SnapshotRecord;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,6 +52,6 @@ record RestoreSkew(Origins origins, int quorum) {
     }
 
     private static Optional<String> setOf(Origin restored) {
-        return SnapshotRecord.of(restored.source().orElseThrow()).set();
+        return restored.source().orElseThrow().record().set();
     }
 }

@@ -23,7 +23,7 @@ public final class SnapshotSource {
     private SnapshotSource() {}
 
     public static SnapshotRecord of(Snapshot snapshot, Facts facts) {
-        SnapshotRecord own = SnapshotRecord.of(snapshot);
+        SnapshotRecord own = snapshot.record();
         boolean isIdentified = own.cluster().isPresent() && own.etcd().isPresent();
         if (isIdentified || SnapshotRecord.hidesItsAge(snapshot)) {
             return own; // A copied snapshot does not name its source volume.
@@ -44,11 +44,11 @@ public final class SnapshotSource {
      * state error.
      */
     static boolean isOfMember(Snapshot snapshot, String cluster, Membership member, Facts facts) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        SnapshotRecord record = snapshot.record();
         if (record.cluster().equals(Optional.of(cluster))) {
             return record.membership().equals(Optional.of(member));
         }
-        return facts.volume(SnapshotRecord.sourceVolume(snapshot))
+        return facts.volume(snapshot.source())
                 .filter(source -> ClusterTags.evidence(source).contains(cluster))
                 .filter(source -> Trace.of(source).of().equals(member))
                 .isPresent();
@@ -82,7 +82,7 @@ public final class SnapshotSource {
     private static Optional<SnapshotRecord> ofSibling(Snapshot snapshot, Facts facts) {
         return facts.snapshotsOf(snapshot.volume()).stream()
                 .filter(sibling -> agree(sibling.tags()))
-                .map(SnapshotRecord::of)
+                .map(Snapshot::record)
                 .filter(record -> record.etcd().isPresent())
                 .findFirst();
     }

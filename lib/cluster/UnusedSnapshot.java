@@ -58,7 +58,7 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                 || usable.stream()
                         .flatMap(claim -> facts.snapshotsOf(claim.volume().id()).stream())
                         .filter(own -> own.startAt().isAfter(last.startAt()))
-                        .flatMap(own -> SnapshotRecord.of(own).set().stream())
+                        .flatMap(own -> own.record().set().stream())
                         .anyMatch(set -> set.startsWith(OwnTags.CONFIRMING_SET));
     }
 
@@ -94,12 +94,11 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                 usable.stream().anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts))
                         || etcd.membersExpected().stream()
                                 .anyMatch(name -> etcd.isOfMember(snapshot, name, facts));
-        return isOfEtcd && facts.isGone(SnapshotRecord.sourceVolume(snapshot));
+        return isOfEtcd && facts.isGone(snapshot.source());
     }
 
     private static boolean isRestoredFromSource(Claim claim, Snapshot snapshot, Facts facts) {
-        return facts.sourceOf(claim.volume())
-                .equals(Optional.of(SnapshotRecord.sourceVolume(snapshot)));
+        return facts.sourceOf(claim.volume()).equals(Optional.of(snapshot.source()));
     }
 
     /** Whether a remaining volume was in use alongside the lost one, and so got its writes. */

@@ -2,7 +2,6 @@ package command;
 
 import account.Instance;
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import aws.AwsSettings;
@@ -216,7 +215,7 @@ public final class NameResolver {
 
     /** Resolves a snapshot set, and refuses an unknown one. Returns null if none was typed. */
     public String set(String typed, String cluster, List<Snapshot> snapshots) {
-        Stream<String> names = snapshots.stream().flatMap(s -> SnapshotRecord.of(s).set().stream());
+        Stream<String> names = snapshots.stream().flatMap(s -> s.record().set().stream());
         return set(typed, cluster, names);
     }
 

@@ -287,7 +287,7 @@ public final class Ec2Queries implements ClusterSearch {
         Map<String, Instant> firstSeen = new HashMap<>();
         BinaryOperator<Instant> earlier = (a, b) -> a.isBefore(b) ? a : b;
         for (Snapshot record : records) {
-            SnapshotRecord.of(record).cluster().ifPresent(c -> firstSeen.merge(c, record.startAt(), earlier));
+            record.record().cluster().ifPresent(c -> firstSeen.merge(c, record.startAt(), earlier));
         }
         for (Volume volume : volumes) {
             ClusterTags.evidence(volume).forEach(c -> firstSeen.merge(c, volume.createdAt(), earlier));

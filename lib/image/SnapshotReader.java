@@ -121,7 +121,7 @@ public final class SnapshotReader implements AutoCloseable {
             }
         }
         console.routine("Read " + snapshot.id() + ": " + Plural.of(fetched, "block"));
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        SnapshotRecord record = snapshot.record();
         return new Inspected(snapshot.id(), record.etcd(), record.member(), found.member(), found.copies(), all, fetched)
                 .readFrom(opener(connection, snapshot.id(), budget - fetched, console));
     }

@@ -59,7 +59,7 @@ public final class OtherToolRuns {
         TreeSet<Snapshot> ungrouped =
                 new TreeSet<>(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id));
         for (Snapshot snapshot : all) {
-            if (snapshot.isCompleted() && SnapshotRecord.of(snapshot).set().isEmpty()) {
+            if (snapshot.isCompleted() && snapshot.record().set().isEmpty()) {
                 ungrouped.add(snapshot);
             }
         }

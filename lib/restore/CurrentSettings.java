@@ -1,7 +1,6 @@
 package restore;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 import account.VolumeSettings;
 import account.VolumeSpec;
@@ -106,7 +105,7 @@ record CurrentSettings(
     private boolean isSurvivor(Volume volume) {
         boolean isReplaced =
                 source.snapshot()
-                        .map(snapshot -> SnapshotRecord.sourceVolume(snapshot).equals(volume.id()))
+                        .map(snapshot -> snapshot.source().equals(volume.id()))
                         .orElse(isOwn(volume));
         return isReplaced
                 || request.survivors().isKept(volume)

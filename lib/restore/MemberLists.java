@@ -1,7 +1,6 @@
 package restore;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.EtcdCluster;
 import cluster.Ledger;
@@ -85,6 +84,6 @@ final class MemberLists {
         return ledger.clusters().records(ledger.cluster(), etcd).stream()
                 .filter(s -> EtcdTag.parse(etcd, s.tags().getOrDefault(key, "")).isPresent())
                 .max(Comparator.comparing(Snapshot::startAt))
-                .flatMap(snapshot -> SnapshotRecord.of(snapshot).members());
+                .flatMap(snapshot -> snapshot.record().members());
     }
 }

@@ -252,11 +252,10 @@ final class NodeZones {
     /** The zone recorded on the member's newest snapshot that has one. */
     private Optional<String> recorded(String member) {
         return ledger.clusters().records(ledger.cluster()).stream()
-                .filter(snapshot ->
-                        SnapshotRecord.of(snapshot).member().equals(Optional.of(member)))
-                .filter(snapshot -> SnapshotRecord.of(snapshot).zone().isPresent())
+                .filter(snapshot -> snapshot.record().member().equals(Optional.of(member)))
+                .filter(snapshot -> snapshot.record().zone().isPresent())
                 .max(Comparator.comparing(Snapshot::startAt))
-                .flatMap(snapshot -> SnapshotRecord.of(snapshot).zone());
+                .flatMap(snapshot -> snapshot.record().zone());
     }
 
     /** The zones of running control-plane nodes that have no etcd volume attached. */

@@ -48,7 +48,7 @@ public record PartlyRestoredSet(
             EtcdCluster repaired, UnusedSnapshot unused, Facts facts, Ledger before) {
         Optional<String> chosen =
                 facts.recordOf(unused.newestUsed().volume()).flatMap(SnapshotRecord::set);
-        String set = SnapshotRecord.of(unused.snapshot()).set().orElse(unused.snapshot().id());
+        String set = unused.snapshot().record().set().orElse(unused.snapshot().id());
         Claim untagged =
                 Stream.concat(Stream.of(unused.newestUsed()), repaired.claimsOfMembers().stream())
                         .filter(claim -> isRetagged(claim.volume(), before))
@@ -81,7 +81,7 @@ public record PartlyRestoredSet(
 
     /** Otherwise the others would have to start without that member anyway. */
     private static boolean canStartNow(Snapshot snapshot, String cluster, Facts facts) {
-        String zone = SnapshotRecord.of(snapshot).zone().orElse("");
+        String zone = snapshot.record().zone().orElse("");
         boolean hasNode = facts.runningNodes(cluster).stream().anyMatch(n -> n.zone().equals(zone));
         return hasNode && snapshot.isCompleted() && !snapshot.isArchived();
     }

@@ -265,7 +265,7 @@ public final class Restore {
         for (RestorePlan plan : plans) {
             Set<String> sources = new TreeSet<>();
             for (Snapshot snapshot : plan.request().snapshotsInStage()) {
-                sources.add(SnapshotRecord.sourceVolume(snapshot));
+                sources.add(snapshot.source());
             }
             for (OldVolume old : plan.oldVolumes()) {
                 String id = old.volume().id();

@@ -3,6 +3,7 @@ package restore;
 import account.Snapshot;
 import account.SnapshotRecord;
 import account.Trace;
+
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Ledger;
@@ -340,7 +341,7 @@ final class RestoreChoice {
      * etcd cluster.
      */
     Restore ofSnapshot(Snapshot snapshot, String etcd, String member) {
-        String zone = SnapshotRecord.of(snapshot).zone().orElse("");
+        String zone = snapshot.record().zone().orElse("");
         List<String> expected = statusOf(etcd).membersExpected();
         List<String> members = expected.isEmpty() ? List.of(member) : expected;
         List<Part> parts = List.of(new Part(member, zone, snapshot));

@@ -339,7 +339,7 @@ final class RestoreGuards {
     private boolean onlyChangesZone() {
         for (RestoreRequest.MemberSource source : request.sources()) {
             Snapshot snapshot = source.snapshot().orElseThrow();
-            Optional<Volume> sourceVolume = facts.volume(SnapshotRecord.sourceVolume(snapshot));
+            Optional<Volume> sourceVolume = facts.volume(snapshot.source());
             if (sourceVolume.filter(v -> Trace.of(v).isRetiredBy(request.restore())).isPresent()) {
                 return true; // An earlier run started the move.
             }

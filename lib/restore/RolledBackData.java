@@ -74,6 +74,6 @@ public record RolledBackData(Facts facts) {
     }
 
     private Optional<Volume> volumeOf(Snapshot snapshot) {
-        return facts.volume(SnapshotRecord.sourceVolume(snapshot)).filter(RolledBackData::isOn);
+        return facts.volume(snapshot.source()).filter(RolledBackData::isOn);
     }
 }

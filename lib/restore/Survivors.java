@@ -1,7 +1,6 @@
 package restore;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
 
@@ -127,7 +126,7 @@ final class Survivors {
         if (origin.isEmpty() || !claim.has(Reason.Code.RECORD_MISMATCH)) {
             return false;
         }
-        return SnapshotRecord.of(origin.get()).zone().equals(Optional.of(volume.zone()))
+        return origin.get().record().zone().equals(Optional.of(volume.zone()))
                 || facts.isSavedAfter(volume.id(), origin.get().startAt().plus(Content.ONE_SET));
     }
 
@@ -188,8 +187,7 @@ final class Survivors {
     /** Whether it is a later snapshot of the volume that this one is an unused clone of. */
     private boolean isNewerThanOrigin(Snapshot snapshot, Volume clone) {
         Snapshot origin = facts.originOf(clone).orElseThrow();
-        boolean hasSameSource =
-                SnapshotRecord.sourceVolume(snapshot).equals(SnapshotRecord.sourceVolume(origin));
+        boolean hasSameSource = snapshot.source().equals(origin.source());
         return hasSameSource
                 && snapshot.startAt().isAfter(origin.startAt())
                 && clone.isFree()

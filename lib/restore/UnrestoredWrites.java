@@ -56,7 +56,7 @@ final class UnrestoredWrites {
         this.set = set;
         etcd.claims().forEach(claim -> related.add(claim.volume().id()));
         for (Snapshot snapshot : ledger.clusters().records(etcd.cluster(), etcd.etcd())) {
-            related.add(SnapshotRecord.sourceVolume(snapshot));
+            related.add(snapshot.source());
         }
         addRelatedVolumes();
         this.coveredUntil = Times.latest(set.parts(), this::dataTimeOf).orElse(Instant.MIN);
@@ -101,25 +101,21 @@ final class UnrestoredWrites {
     List<Problem> warnings(List<Snapshot> unused) {
         Map<String, Problem> byVolume = new TreeMap<>();
         for (Snapshot snapshot : unused) {
-            byVolume.put(
-                    SnapshotRecord.sourceVolume(snapshot), warning(snapshot.id(), "the snapshot"));
+            byVolume.put(snapshot.source(), warning(snapshot.id(), "the snapshot"));
         }
         List<Snapshot> oldestFirst =
                 new ArrayList<>(LeftBehind.without(facts).snapshots().values());
         oldestFirst.sort(Comparator.comparing(Snapshot::startAt));
         oldestFirst.removeAll(set.snapshots());
         for (Snapshot snapshot : oldestFirst) {
-            String source = SnapshotRecord.sourceVolume(snapshot);
+            String source = snapshot.source();
             boolean isGone = facts.isGone(source);
             // If two volumes were snapshotted together, either may have been the member's.
             Duration margin = set.partOf(source).isPresent() ? Duration.ZERO : Content.ONE_SET;
             boolean isNewer = snapshot.startAt().plus(margin).isAfter(coveredUntil);
             if (isGone && isNewer && related.contains(source)) {
                 String inSet =
-                        SnapshotRecord.of(snapshot)
-                                .set()
-                                .map(name -> " in snapshot set " + name)
-                                .orElse("");
+                        snapshot.record().set().map(name -> " in snapshot set " + name).orElse("");
                 byVolume.put(source, warning(snapshot.id(), "the snapshot" + inSet));
             } else if (isNewer && related.contains(source) && mayHaveRolledBackWrites(snapshot)) {
                 byVolume.put(

@@ -1,7 +1,6 @@
 package restore;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import cluster.Ledger;
@@ -52,8 +51,7 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
 
     private static Optional<Snapshot> newestSnapshot(Ledger ledger, String etcd, String member) {
         return ledger.clusters().records(ledger.cluster(), etcd).stream()
-                .filter(snapshot ->
-                        SnapshotRecord.of(snapshot).member().equals(Optional.of(member)))
+                .filter(snapshot -> snapshot.record().member().equals(Optional.of(member)))
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id));
     }
 

@@ -97,9 +97,9 @@ public record DeletedData(Deleted deleted, Kind kind, String etcd, String member
 
         Records(List<EtcdCluster> judged, List<Snapshot> recorded) {
             for (Snapshot snapshot : recorded) {
-                String volume = SnapshotRecord.sourceVolume(snapshot);
+                String volume = snapshot.source();
                 byVolume.computeIfAbsent(volume, any -> new ArrayList<>()).add(snapshot);
-                SnapshotRecord.of(snapshot).membership().ifPresent(of -> {
+                snapshot.record().membership().ifPresent(of -> {
                     owners.putIfAbsent(volume, of);
                     partlyKept.add(of.etcd() + " " + setOf(snapshot));
                     if (snapshot.isCompleted() && !SnapshotRecord.isMaybeEmpty(snapshot) && !SnapshotRecord.isCopy(snapshot)) {

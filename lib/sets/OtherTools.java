@@ -85,7 +85,7 @@ public final class OtherTools {
         Membership member = held.member();
         Optional<Snapshot> newest =
                 newestOf(held.volume().id(), Instant.MAX)
-                        .filter(each -> SnapshotRecord.of(each).membership().isEmpty());
+                        .filter(each -> each.record().membership().isEmpty());
         if (newest.isPresent() && sourcesOf(member).isEmpty()) {
             Part part = new Part(member.member(), held.volume().zone(), newest.get());
             add(member.etcd(), part, Instant.MIN);
@@ -114,7 +114,7 @@ public final class OtherTools {
     private void recordedByOthers(Set<String> known) {
         Map<Membership, Set<String>> volumes = new HashMap<>();
         for (Snapshot snapshot : saved.outsideSets()) {
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
+            SnapshotRecord record = snapshot.record();
             boolean isOurs = record.cluster().equals(Optional.of(cluster));
             if (!isOurs
                     || record.membership().isEmpty()
@@ -217,7 +217,7 @@ public final class OtherTools {
     private boolean isGivenUp(Snapshot snapshot, Set<String> siblings, List<Snapshot> restored) {
         List<Volume> fromOlder = new ArrayList<>();
         for (Snapshot other : restored) {
-            boolean isOf = siblings.contains(SnapshotRecord.sourceVolume(other));
+            boolean isOf = siblings.contains(other.source());
             if (isOf && other.startAt().isBefore(snapshot.startAt())) {
                 fromOlder.addAll(facts.createdFrom(other.id()));
             }
@@ -256,7 +256,7 @@ public final class OtherTools {
 
     /** Data from before members were added elects a leader without them. */
     private static boolean isOfFewer(Part part, List<String> members) {
-        return SnapshotRecord.of(part.snapshot()).members().orElse(members).size() < members.size();
+        return part.snapshot().record().members().orElse(members).size() < members.size();
     }
 
     /** A tool may keep the last snapshot of a deleted volume for ever. */
@@ -269,7 +269,7 @@ public final class OtherTools {
         List<String> names = members.getOrDefault(etcd, List.of());
         Instant newest = Instant.MIN;
         for (Part part : parts) {
-            Optional<List<String>> recorded = SnapshotRecord.of(part.snapshot()).members();
+            Optional<List<String>> recorded = part.snapshot().record().members();
             if (recorded.isPresent() && part.snapshot().startAt().isAfter(newest)) {
                 newest = part.snapshot().startAt();
                 names = recorded.get();

@@ -24,7 +24,7 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
     /** One volume's snapshot, and the member and zone that were recorded for it. */
     public record Part(String member, String zone, Snapshot snapshot) {
         public String sourceVolume() {
-            return SnapshotRecord.sourceVolume(snapshot);
+            return snapshot.source();
         }
     }
 

@@ -35,7 +35,7 @@ public final class SnapshotSets {
     public static List<SnapshotSet> of(String cluster, List<Snapshot> snapshots) {
         Map<List<String>, List<Recorded>> groups = new LinkedHashMap<>();
         for (Snapshot s : snapshots) {
-            SnapshotRecord record = SnapshotRecord.of(s);
+            SnapshotRecord record = s.record();
             boolean isOfSet = record.set().isPresent() && record.etcd().isPresent();
             if (isOfSet && record.cluster().equals(Optional.of(cluster))) {
                 String set = record.set().get();
@@ -150,7 +150,7 @@ public final class SnapshotSets {
     public static SortedMap<String, List<SnapshotSet>> byCluster(List<Snapshot> snapshots) {
         SortedMap<String, List<Snapshot>> groups = new TreeMap<>();
         for (Snapshot snapshot : snapshots) {
-            Optional<String> cluster = SnapshotRecord.of(snapshot).cluster();
+            Optional<String> cluster = snapshot.record().cluster();
             cluster.ifPresent(c -> groups.computeIfAbsent(c, key -> new ArrayList<>()).add(snapshot));
         }
         SortedMap<String, List<SnapshotSet>> sets = new TreeMap<>();

@@ -2,7 +2,6 @@ package sets;
 
 import account.Deleted;
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import cluster.Clusters;
@@ -113,8 +112,7 @@ record UnrecordedVolumes(
     }
 
     private Stream<Snapshot> snapshots() {
-        return recorded.stream()
-                .filter(each -> SnapshotRecord.of(each).membership().equals(Optional.of(of)));
+        return recorded.stream().filter(each -> each.record().membership().equals(Optional.of(of)));
     }
 
     /** kops creates all volumes of a cluster at once. */

@@ -68,8 +68,7 @@ public record VanishedCluster(String name, List<SnapshotSet> sets) {
 
     /** A copy names another volume than its tags do, whoever has made it. */
     private static boolean isTakenHere(Snapshot snapshot) {
-        return !SnapshotRecord.isCopy(snapshot)
-                && snapshot.volume().equals(SnapshotRecord.sourceVolume(snapshot));
+        return !SnapshotRecord.isCopy(snapshot) && snapshot.volume().equals(snapshot.source());
     }
 
     /**

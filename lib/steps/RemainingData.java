@@ -2,7 +2,6 @@ package steps;
 
 import account.MemberSnapshot;
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
 
@@ -66,7 +65,7 @@ record RemainingData(Facts facts, EtcdCluster etcd) {
         for (MemberSnapshot each : new Clusters(facts).memberSnapshots(etcd.cluster())) {
             Snapshot snapshot = each.snapshot();
             if (each.member().etcd().equals(etcd.etcd())
-                    && SnapshotRecord.of(snapshot).set().isEmpty()
+                    && snapshot.record().set().isEmpty()
                     && snapshot.isCompleted()
                     && !facts.isBlank(snapshot.volume())) {
                 newest.merge(each.member().member(), snapshot, newer);

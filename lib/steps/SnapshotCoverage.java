@@ -66,7 +66,7 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
                 boolean isSource = volume.id().equals(snapshot.volume());
                 // A snapshot of a volume that had no tags belongs to no set.
                 boolean hasAllData =
-                        SnapshotRecord.of(snapshot).member().isPresent()
+                        snapshot.record().member().isPresent()
                                 && Clusters.holdsAll(
                                         state.facts(), state.cluster(), snapshot, volume);
                 isPartial |= isSource && !hasAllData;
@@ -93,7 +93,7 @@ record SnapshotCoverage(PlanningState state, List<EtcdCluster> selected) {
      * changed since then, which only a survivor's current data shows.
      */
     private boolean isBeforeLoss(Snapshot snapshot, Set<List<Optional<String>>> withGoneVolume) {
-        SnapshotRecord record = SnapshotRecord.of(snapshot);
+        SnapshotRecord record = snapshot.record();
         boolean isLost = false;
         for (EtcdCluster etcd : selected) {
             // The snapshot of an untagged volume does not name its etcd cluster.

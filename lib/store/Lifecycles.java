@@ -149,8 +149,7 @@ public record Lifecycles(
         if (all.isEmpty()) {
             return Optional.empty();
         }
-        Optional<StoredObject> found =
-                connection.ask("reading " + url, () -> reader.object(place));
+        Optional<StoredObject> found = connection.ask("reading " + url, () -> reader.object(place));
         if (found.isEmpty()) {
             return Optional.empty();
         }

@@ -153,8 +153,8 @@ public final class BackupCheck {
             return new Result(Status.COMPLETE, Optional.of(listed));
         }
         intact.untested()
-                .ifPresent(why ->
-                        unread(listed, "The restore test of the backup did not run: ", why));
+                .ifPresent(
+                        why -> unread(listed, "The restore test of the backup did not run: ", why));
         boolean hasStarted = starts && intact.untested().isEmpty();
         return new Result(Status.COMPLETE, Optional.of(listed.with(intact.contents(), hasStarted)));
     }

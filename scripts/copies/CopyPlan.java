@@ -113,7 +113,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         Map<String, String> recorded = new TreeMap<>(source.tags());
         recorded.keySet().removeIf(key -> key.startsWith("aws:") || key.equals(OwnTags.KMS_KEY));
         recorded.putAll(Map.of(OwnTags.COPY_OF, from + "/" + source.id(), OwnTags.SOURCE_START_AT, source.startAt().toString(),
-                OwnTags.SOURCE_VOLUME, SnapshotRecord.sourceVolume(source), OwnTags.ZONE, zone));
+                OwnTags.SOURCE_VOLUME, source.source(), OwnTags.ZONE, zone));
         SnapshotTags.hideFromCluster(recorded);
         if (SnapshotRecord.hidesItsAge(source)) {
             recorded.remove(OwnTags.SOURCE_START_AT);
@@ -127,7 +127,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
 
     private static List<Problem> refusals(List<SnapshotSet> sets, String from, String to, List<Snapshot> there) {
         Predicate<Snapshot> isOfSameSet = s -> SnapshotRecord.isCopyByOthers(s)
-                && sets.stream().anyMatch(set -> set.partOf(SnapshotRecord.sourceVolume(s)).isPresent());
+                && sets.stream().anyMatch(set -> set.partOf(s.source()).isPresent());
         List<Problem> refusals = new ArrayList<>();
         there.stream().filter(s -> !s.tags().getOrDefault(OwnTags.COPY_OF, "").startsWith(from + "/"))
                 .filter(isOfSameSet.negate()).findFirst()

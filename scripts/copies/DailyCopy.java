@@ -1,7 +1,6 @@
 package scripts.copies;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import report.Problem;
 
@@ -57,9 +56,7 @@ public record DailyCopy(SetToCopy latest, List<Snapshot> copies) {
         Map<String, Long> attempts =
                 copies.stream()
                         .filter(Snapshot::isFailed)
-                        .collect(
-                                Collectors.groupingBy(
-                                        SnapshotRecord::sourceVolume, Collectors.counting()));
+                        .collect(Collectors.groupingBy(Snapshot::source, Collectors.counting()));
         boolean isLasting = attempts.values().stream().anyMatch(count -> count >= MOST_ATTEMPTS);
         return isLasting ? SetFindings.failed(sets(), Problem.Severity.ERROR) : List.of();
     }

@@ -1,7 +1,6 @@
 package scripts.inspect;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.Facts;
 
@@ -27,7 +26,7 @@ import java.util.Set;
 /** Finds snapshots in EC2. It keeps those that --etcd selects, and refuses an unknown name. */
 public record SnapshotFinder(Context ops) {
     private static final Comparator<Snapshot> BY_MEMBER =
-            Comparator.comparing((Snapshot each) -> SnapshotRecord.of(each).member().orElse(""))
+            Comparator.comparing((Snapshot each) -> each.record().member().orElse(""))
                     .thenComparing(Snapshot::id);
 
     List<Snapshot> withIds(List<String> ids) {
@@ -79,7 +78,7 @@ public record SnapshotFinder(Context ops) {
 
     /** The name in the tags, whose capitals can differ from what was typed. */
     public static String nameOf(List<Snapshot> set) {
-        return SnapshotRecord.of(set.get(0)).set().orElseThrow();
+        return set.get(0).record().set().orElseThrow();
     }
 
     /** Empty for the snapshot set of another tool. */
@@ -102,8 +101,7 @@ public record SnapshotFinder(Context ops) {
 
     private boolean isSelected(Snapshot snapshot) {
         Set<String> etcds = ops.scope().etcds();
-        return etcds.isEmpty()
-                || SnapshotRecord.of(snapshot).etcd().filter(etcds::contains).isPresent();
+        return etcds.isEmpty() || snapshot.record().etcd().filter(etcds::contains).isPresent();
     }
 
     private Foreseen missing(String name) {

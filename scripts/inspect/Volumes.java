@@ -1,7 +1,6 @@
 package scripts.inspect;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import aws.AwsFailure;
 
@@ -98,7 +97,7 @@ public final class Volumes implements Workplace.ImageSource {
         Optional<String> tagged =
                 snapshots.stream()
                         .findFirst()
-                        .flatMap(snapshot -> SnapshotRecord.of(snapshot).cluster())
+                        .flatMap(snapshot -> snapshot.record().cluster())
                         .filter(TextForm.ClusterName::isPossible);
         return ops.scope().cluster().or(() -> tagged).orElse("CLUSTER");
     }

@@ -111,7 +111,7 @@ public record Retention(
 
     private static PlannedChange change(
             Action action, Snapshot s, Map<String, String> before, Map<String, String> after) {
-        SnapshotRecord record = SnapshotRecord.of(s);
+        SnapshotRecord record = s.record();
         return new PlannedChange(
                 action,
                 s.id(),

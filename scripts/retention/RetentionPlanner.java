@@ -388,7 +388,7 @@ public final class RetentionPlanner {
                 Comparator.comparing(Snapshot::startAt).reversed().thenComparing(Snapshot::id));
         Map<String, List<Snapshot>> sets = new LinkedHashMap<>();
         for (Snapshot snapshot : newestFirst) {
-            Optional<String> set = SnapshotRecord.of(snapshot).set();
+            Optional<String> set = snapshot.record().set();
             if (set.isPresent()) {
                 sets.computeIfAbsent(set.get(), name -> new ArrayList<>()).add(snapshot);
             }

@@ -1,7 +1,6 @@
 package scripts.retention;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.CommandWords;
 import cluster.PlannedChange;
@@ -72,7 +71,7 @@ public record RetentionView(
         whyDeleted(set).ifPresent(reason -> details.add(Row.prose("- " + reason)));
         for (Snapshot snapshot : snapshots) {
             String member =
-                    SnapshotRecord.of(snapshot)
+                    snapshot.record()
                             .membership()
                             .map(of -> CommandWords.quoted(of.etcd() + "/" + of.member()))
                             .orElse("");

@@ -129,11 +129,9 @@ final class SetName {
     /** The set may also have etcd clusters that --etcd leaves out. */
     private static boolean isOfOtherVolume(
             Snapshot snapshot, List<EtcdCluster> etcds, List<Volume> volumes) {
-        String etcd = SnapshotRecord.of(snapshot).etcd().orElse("");
+        String etcd = snapshot.record().etcd().orElse("");
         return etcds.stream().map(EtcdCluster::etcd).anyMatch(etcd::equals)
-                && volumes.stream()
-                        .map(Volume::id)
-                        .noneMatch(SnapshotRecord.sourceVolume(snapshot)::equals);
+                && volumes.stream().map(Volume::id).noneMatch(snapshot.source()::equals);
     }
 
     private void mustBeRecent(String cluster, List<Snapshot> set) {

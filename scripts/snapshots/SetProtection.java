@@ -118,7 +118,7 @@ public final class SetProtection {
 
     private boolean isOfSelectedEtcd(Snapshot snapshot) {
         Set<String> etcds = ops.scope().etcds();
-        return etcds.isEmpty() || etcds.contains(SnapshotRecord.of(snapshot).etcd().orElse(""));
+        return etcds.isEmpty() || etcds.contains(snapshot.record().etcd().orElse(""));
     }
 
     private Foreseen refuseUnknown(Names existing) {
@@ -197,7 +197,7 @@ public final class SetProtection {
         Set<String> written = new HashSet<>();
         for (Snapshot snapshot : due) {
             Status status = request.isDryRun() ? Status.PLANNED : write(snapshot.id(), write);
-            SnapshotRecord record = SnapshotRecord.of(snapshot);
+            SnapshotRecord record = snapshot.record();
             String etcd = record.etcd().orElse("");
             String member = record.member().orElse("");
             report.changes()

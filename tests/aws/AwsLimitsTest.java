@@ -134,7 +134,10 @@ class AwsLimitsTest {
                             .size(spec.settings().sizeGib())
                             .volumeType(spec.settings().type())
                             .iops(spec.settings().iops() == 0 ? null : spec.settings().iops())
-                            .throughput(spec.settings().throughput() == 0 ? null : spec.settings().throughput()));
+                            .throughput(
+                                    spec.settings().throughput() == 0
+                                            ? null
+                                            : spec.settings().throughput()));
             return true;
         } catch (Ec2Exception refused) {
             return false;

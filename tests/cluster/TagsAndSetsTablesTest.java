@@ -304,7 +304,7 @@ class TagsAndSetsTablesTest {
         all.put("team", "infra");
         Snapshot only = SnapshotRecord.only(snapshot(all));
         assertFalse(only.tags().containsKey("team"));
-        assertEquals(SnapshotRecord.of(snapshot(all)), SnapshotRecord.of(only));
+        assertEquals(snapshot(all).record(), only.record());
     }
 
     @ParameterizedTest

@@ -602,17 +602,18 @@ final class Commands {
         List<String> lines = new ArrayList<>();
         for (Step step :
                 RecoveryPlanner.plan(
-                        new steps.PlanningState(
-                                facts,
-                                C,
-                                etcds,
-                                Optional.empty(),
-                                options.containsKey("--inspect"),
-                                this::known,
-                                Map.of(),
-                                account.now),
-                        done,
-                        1).steps()) {
+                                new steps.PlanningState(
+                                        facts,
+                                        C,
+                                        etcds,
+                                        Optional.empty(),
+                                        options.containsKey("--inspect"),
+                                        this::known,
+                                        Map.of(),
+                                        account.now),
+                                done,
+                                1)
+                        .steps()) {
             if (step instanceof CommandStep command) {
                 lines.add("./jbang " + String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {

@@ -153,7 +153,11 @@ final class ReleasedRun {
         }
         NewVolume made = first.news.get(change.target());
         return now.plus(
-                World.Volume.gp3(newId(change), made.spec().zone(), made.spec().settings().sizeGib(), later())
+                World.Volume.gp3(
+                                newId(change),
+                                made.spec().zone(),
+                                made.spec().settings().sizeGib(),
+                                later())
                         .encryptedWith(made.spec().kmsKey())
                         .fromSnapshot(made.spec().snapshot())
                         .tags(made.tags()));

@@ -512,7 +512,8 @@ class RecoveryPlannerTest {
     private List<String> steps() {
         PlanningState state = state(Map.of());
         List<String> lines = new ArrayList<>();
-        for (Step step : RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps()) {
+        for (Step step :
+                RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps()) {
             if (step instanceof CommandStep command) {
                 lines.add(String.join(" ", command.words()));
             } else if (step instanceof NodeStep onNodes) {

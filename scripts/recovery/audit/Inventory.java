@@ -78,7 +78,7 @@ public record Inventory(String etcd, Observation now) {
             if (tagged.member().etcd().equals(etcd)) {
                 String member = tagged.member().member();
                 found.add(itemOf(tagged.snapshot(), member));
-                members.putIfAbsent(SnapshotRecord.sourceVolume(tagged.snapshot()), member);
+                members.putIfAbsent(tagged.snapshot().source(), member);
             }
         }
         for (EtcdCluster.Claim claim : now.etcd(etcd).claims()) {
@@ -98,7 +98,7 @@ public record Inventory(String etcd, Observation now) {
     }
 
     private static Item itemOf(Snapshot snapshot, String member) {
-        String volume = SnapshotRecord.sourceVolume(snapshot);
+        String volume = snapshot.source();
         return new Item(Item.Type.SNAPSHOT, snapshot.id(), member, volume, snapshot.startAt());
     }
 

@@ -203,7 +203,7 @@ final class Proofs {
         if (SnapshotRecord.hidesItsAge(snapshot)) {
             return false;
         }
-        if (SnapshotRecord.sourceVolume(snapshot).equals(item.volume()) && later.isRead()) {
+        if (snapshot.source().equals(item.volume()) && later.isRead()) {
             return later.data().salvage() == null && !isOfFailedVolume(item);
         }
         boolean isNewVolume =

@@ -1,7 +1,6 @@
 package scripts.recovery.audit;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import report.Problem;
@@ -48,7 +47,7 @@ public record UnreadVolumes(String etcd, Observation now, Knowledge known) {
     }
 
     ListedCopy ofSnapshot(Snapshot snapshot) {
-        String volume = SnapshotRecord.sourceVolume(snapshot);
+        String volume = snapshot.source();
         return standing(volume, Optional.of(snapshot), ProblemCode.SNAPSHOT_NOT_COMPARED, etcd);
     }
 

@@ -181,7 +181,7 @@ final class KeptReadings {
                         .orElse(new OfSnapshot[0])) {
             Snapshot snapshot = existing.get(kept.id);
             if (snapshot != null && !snapshot.isArchived()) {
-                SnapshotRecord tags = SnapshotRecord.of(snapshot);
+                SnapshotRecord tags = snapshot.record();
                 all.add(
                         new Inspected(
                                 kept.id,

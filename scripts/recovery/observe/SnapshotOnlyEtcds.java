@@ -1,7 +1,6 @@
 package scripts.recovery.observe;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
@@ -87,10 +86,7 @@ record SnapshotOnlyEtcds(ClusterState state, List<Node> nodes) {
     List<Problem> notes(List<EtcdCluster> judged) {
         Set<String> others = new TreeSet<>();
         for (Snapshot snapshot : state.index().records(state.cluster())) {
-            SnapshotRecord.of(snapshot)
-                    .etcd()
-                    .filter(ValueForms::isEtcdName)
-                    .ifPresent(others::add);
+            snapshot.record().etcd().filter(ValueForms::isEtcdName).ifPresent(others::add);
         }
         judged.forEach(etcd -> others.remove(etcd.etcd()));
         return others.stream().map(this::note).toList();

@@ -238,7 +238,7 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         Volume volume = disk.volume().orElseThrow();
         Optional<Snapshot> latest =
                 stored().snapshotsOf(disk).stream()
-                        .filter(each -> SnapshotRecord.sourceVolume(each).equals(volume.id()))
+                        .filter(each -> each.source().equals(volume.id()))
                         .findFirst()
                         .filter(each -> SnapshotRecord.isOfVolumeAtRest(each, volume))
                         .filter(each -> each.startAt().plus(Content.HOLDS).isAfter(now.time()));

@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import history.Position;
@@ -98,7 +97,7 @@ record CopyReader(RebuildSources sources, Observation now, String etcd) {
     private Optional<Volume> sourceOf(Snapshot snapshot) {
         EtcdRecord record = now.record().of(etcd);
         return now.facts()
-                .volume(SnapshotRecord.sourceVolume(snapshot))
+                .volume(snapshot.source())
                 .filter(each -> each.isTaggedFor(etcd) || record.volumeRepair(each.id()).isEmpty());
     }
 

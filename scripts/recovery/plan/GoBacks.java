@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.EtcdCluster;
 
@@ -135,7 +134,7 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
         // itself.
         boolean isOurs =
                 Optional.ofNullable(now.facts().snapshots().get(name))
-                        .flatMap(each -> SnapshotRecord.of(each).set())
+                        .flatMap(each -> each.record().set())
                         .isPresent();
         Optional<Rebuild.Data> snapshot = isOurs ? Optional.empty() : inSet(name, etcd);
         if (snapshot.isEmpty()) {

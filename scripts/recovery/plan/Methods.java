@@ -27,7 +27,6 @@ import steps.PlanningState;
 import steps.RecoveryPlanner;
 
 import tags.OwnTags;
-import tags.ProblemCode;
 
 import java.time.Instant;
 import java.util.ArrayList;

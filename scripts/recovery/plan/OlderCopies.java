@@ -1,7 +1,6 @@
 package scripts.recovery.plan;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.CommandWords;
 
@@ -174,7 +173,7 @@ record OlderCopies(RebuildSources sources, Observation now) {
 
     /** Other tools also snapshot a volume that no node has used yet. */
     private boolean isOfNewVolume(Snapshot snapshot, Instant born) {
-        return SnapshotRecord.of(snapshot).set().isEmpty()
+        return snapshot.record().set().isEmpty()
                 && now.facts()
                         .volume(snapshot.volume())
                         .filter(volume -> volume.createdAt().plus(FIRST_START).isAfter(born))

@@ -19,6 +19,7 @@ import scripts.recovery.state.Salvage;
 import scripts.recovery.state.UnusableCopy;
 
 import store.BackupStore;
+
 import tags.ProblemCode;
 
 import java.util.List;

@@ -8,6 +8,7 @@ import image.KubeSystem;
 import image.Revisions.Revision;
 
 import report.Problem;
+
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;

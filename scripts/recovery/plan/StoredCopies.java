@@ -55,7 +55,7 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         List<String> volumes = live.stream().map(MemberDisk::volumeId).toList();
         for (MemberDisk disk : now.disks(etcd)) {
             List<Snapshot> snapshots = new ArrayList<>(snapshotsOf(disk));
-            snapshots.removeIf(each -> volumes.contains(SnapshotRecord.sourceVolume(each)));
+            snapshots.removeIf(each -> volumes.contains(each.source()));
             copies.addAll(newestOf(disk, snapshots));
         }
         return copies;
@@ -91,13 +91,11 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
 
     /** For an earlier snapshot of another volume of the same member. */
     private boolean mayHaveLaterWrites(Snapshot snapshot, List<DataCopy> later) {
-        String volume = SnapshotRecord.sourceVolume(snapshot);
+        String volume = snapshot.source();
         return later.stream()
                 .filter(DataCopy::isRead)
                 .allMatch(copy ->
-                        !volume.equals(
-                                        SnapshotRecord.sourceVolume(
-                                                now.facts().snapshots().get(copy.name())))
+                        !volume.equals(now.facts().snapshots().get(copy.name()).source())
                                 && copy.mayBeIdleAt(snapshot.startAt()));
     }
 

@@ -1,7 +1,6 @@
 package scripts.recovery.run;
 
 import account.Volume;
-import account.VolumeSpec;
 
 import aws.AwsFailure;
 
@@ -10,8 +9,6 @@ import cluster.PlannedChange;
 
 import ec2.Ec2Writer;
 import ec2.LabelFallback;
-
-import report.Problem;
 
 import restore.Proposal;
 import restore.Proposals;
@@ -31,7 +28,6 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 
 import sets.Labels;
-import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 

@@ -1,7 +1,6 @@
 package scripts.recovery.run;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import report.Problem;
 
@@ -118,7 +117,7 @@ final class SafetySnapshots {
     }
 
     private static String setOf(Snapshot snapshot) {
-        return SnapshotRecord.of(snapshot).set().orElse("");
+        return snapshot.record().set().orElse("");
     }
 
     /** For the result. The plan itself says what the snapshot of a failed volume means. */

@@ -9,6 +9,7 @@ import cluster.VolumeHealth;
 import output.Launcher;
 
 import report.Problem;
+
 import scripts.recovery.state.MemberHealth.Finding;
 
 import tags.ProblemCode;

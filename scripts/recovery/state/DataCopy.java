@@ -1,7 +1,6 @@
 package scripts.recovery.state;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Trace;
 import account.Volume;
 
@@ -62,7 +61,7 @@ public record DataCopy(
     }
 
     public static Rebuild.Data dataOf(Snapshot snapshot, Facts facts) {
-        String name = SnapshotRecord.of(snapshot).set().orElse(snapshot.id());
+        String name = snapshot.record().set().orElse(snapshot.id());
         return dataOf(name, snapshot, facts);
     }
 

@@ -1,7 +1,6 @@
 package scripts.recovery.state;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.Facts;
 
@@ -294,7 +293,7 @@ public final class EtcdRecord {
 
     /** Whether this recovery has taken the snapshot of a volume that had failed. */
     public boolean isOfFailedVolume(Snapshot snapshot) {
-        String set = SnapshotRecord.of(snapshot).set().orElse("");
+        String set = snapshot.record().set().orElse("");
         return volumeRepair(snapshot.volume())
                 .filter(each -> each.sets().contains(set))
                 .isPresent();

@@ -2,7 +2,6 @@ package scripts.recovery.state;
 
 import account.Instance;
 import account.Volume;
-import account.VolumeSpec;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
@@ -18,7 +17,6 @@ import restore.RestoreRequest.GuardOverride;
 import scripts.recovery.state.MemberDisk.Kind;
 
 import sets.DeletedData;
-import sets.SetProof;
 
 import store.BackupStore;
 

@@ -1,7 +1,6 @@
 package scripts.recovery.state;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 
 import cluster.Facts;
 import cluster.VolumeHealth;
