@@ -72,10 +72,12 @@ public final class SnapshotSource {
         return named.isEmpty() || named.equals(SnapshotRecord.of(tags).membership());
     }
 
-    /** The volume's tags, including stashed ones. */
+    /** The volume's tags before it was retired: a stashed tag replaces the current one. */
     private static Map<String, String> tagsOf(Volume volume) {
-        Map<String, String> tags = new TreeMap<>();
-        volume.tags().forEach((key, value) -> tags.put(OwnTags.unpark(key), value));
+        Map<String, String> tags = new TreeMap<>(volume.tags());
+        volume.tags().keySet().stream()
+                .filter(OwnTags::isParked)
+                .forEach(key -> tags.put(OwnTags.unpark(key), tags.remove(key)));
         return tags;
     }
 
