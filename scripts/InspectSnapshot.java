@@ -263,7 +263,7 @@ public final class InspectSnapshot extends ReportingCommand {
                 copies.readNames(copier);
             }
             if (notIn != null) {
-                RecoveryPoint other = readNotIn(ops, volumes, store, copier);
+                NamedData other = readNotIn(ops, volumes, store, copier);
                 Unserved lost = new Unserved(other.name());
                 lost.compare(named, newest, other.data(), copier);
                 lost.reversedOrder().ifPresent(ops.report()::add);
@@ -296,18 +296,18 @@ public final class InspectSnapshot extends ReportingCommand {
     }
 
     /** A snapshot set or an S3 backup. */
-    private record RecoveryPoint(String name, List<Inspected> data) {}
+    private record NamedData(String name, List<Inspected> data) {}
 
-    private RecoveryPoint readNotIn(
-            Context ops, Volumes volumes, StoredBackups store, Copier copier) throws IOException {
+    private NamedData readNotIn(Context ops, Volumes volumes, StoredBackups store, Copier copier)
+            throws IOException {
         if (!Request.isBackup(notIn)) {
             List<Snapshot> found = new SnapshotFinder(ops).ofSet(notIn);
-            return new RecoveryPoint(SnapshotFinder.nameOf(found), volumes.read(found));
+            return new NamedData(SnapshotFinder.nameOf(found), volumes.read(found));
         }
         NamedBackups checks = new NamedBackups();
         List<Inspected> intact = checks.check(store.find(notIn), false, List.of(), copier);
         refuseIfDamaged(ops, checks, volumes.cluster());
-        return new RecoveryPoint(notIn, intact);
+        return new NamedData(notIn, intact);
     }
 
     private static void refuseIfDamaged(Context ops, NamedBackups checks, String cluster) {

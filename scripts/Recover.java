@@ -172,9 +172,12 @@ public final class Recover extends ReportingCommand {
             try (recovery) {
                 recovery.checkRequest();
                 Check lock = recovery.checkLock();
-                // With --yes, an unfinished recovery still takes its last steps below.
-                boolean isClosed =
-                        !plan.isYes() && !lock.preventsRecovery() && recovery.closeIfUp();
+                boolean isClosed = false;
+                if (!plan.isYes() && !lock.preventsRecovery()) {
+                    // Locks, and closes the record of a recovery whose cluster is up again.
+                    // With --yes, that recovery takes its last steps below instead.
+                    isClosed = recovery.closeIfUp();
+                }
                 recovery.checkPrerequisites(lock);
                 if (!recovery.plan().hasWork()) {
                     recovery.compareData();

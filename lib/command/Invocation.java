@@ -28,6 +28,9 @@ public final class Invocation {
     /** Each of them takes one value. */
     private static final String SAFETY_OPTION = "--(keep-[a-z]+|max-[a-z-]+|lock|kms-key)";
 
+    /** Profiles and files are often named after the cluster, and are not corrected with it. */
+    private static final String NOT_OF_CLUSTER = "--((to-)?profile|report|page|metrics)";
+
     /** Our names for the options of kops. */
     private static final Map<String, String> OF_KOPS =
             Map.of("--state", "--state-store", "--name", "--cluster");
@@ -145,8 +148,13 @@ public final class Invocation {
         corrections.put(typed, name);
         // The parser may have taken the name from a list, and changed its case.
         Pattern value = Pattern.compile("(?i)(?<![^=,\\s])" + Pattern.quote(typed) + "(?![^,\\s])");
+        String option = "";
         for (int n = 0; n < arguments.length; n++) {
-            arguments[n] = value.matcher(arguments[n]).replaceAll(Matcher.quoteReplacement(name));
+            option = arguments[n].startsWith("-") ? nameOf(arguments[n]) : option;
+            if (!option.matches(NOT_OF_CLUSTER)) {
+                arguments[n] =
+                        value.matcher(arguments[n]).replaceAll(Matcher.quoteReplacement(name));
+            }
         }
     }
 

@@ -201,9 +201,7 @@ public abstract class ReportingCommand {
             if (answersAboutItself(line, ops)) {
                 return console.ended(0, invocation.again(List.of(args)));
             }
-            if (spec.findOption("--state-store") != null && !invocation.has("--state-store")) {
-                BackupStores.ofVariable(line, console.env());
-            }
+            checkStateStore(line);
             checkFiles(ops);
             checkUsage(ops);
             return runParsed(ops);
@@ -232,6 +230,7 @@ public abstract class ReportingCommand {
         } else if (line.isVersionHelpRequested()) {
             line.printVersionHelp(console.out());
         } else if (invocation.has("--iam-policy")) {
+            checkStateStore(line);
             checkUsage(ops);
             console.out().println(JsonText.of(ops.iamPolicy()));
         } else {
@@ -337,6 +336,12 @@ public abstract class ReportingCommand {
         words.addAll(spec.findOption("--dry-run") == null ? List.of() : List.of("--dry-run"));
         words.addAll(List.of("--report", "report.json"));
         return invocation.again(words);
+    }
+
+    private void checkStateStore(CommandLine line) {
+        if (spec.findOption("--state-store") != null && !invocation.has("--state-store")) {
+            BackupStores.ofVariable(line, console.env());
+        }
     }
 
     private void checkFiles(Context ops) {

@@ -22,6 +22,7 @@ import store.BackupFiles;
 import store.BackupStore;
 import store.StoreContents;
 
+import tags.EtcdTag;
 import tags.ProblemCode;
 
 import java.io.IOException;
@@ -38,7 +39,6 @@ import java.util.stream.Stream;
 
 /** Finds a cluster's S3 backups in its state store, and reads the newest ones. */
 public final class StoredBackups {
-    private static final List<String> KNOWN_ETCDS = List.of("main", "events", "cilium", "leases");
 
     /** Each is downloaded whole. */
     private static final int MOST_EXPORTS = 3;
@@ -83,7 +83,7 @@ public final class StoredBackups {
     /** The backup of this name, in each etcd cluster that has one. */
     public List<BackupPlace> find(String name) {
         StoreContents contents =
-                look(ops.scope().etcds().isEmpty() ? KNOWN_ETCDS : ops.scope().etcds());
+                look(ops.scope().etcds().isEmpty() ? EtcdTag.KNOWN_ETCDS : ops.scope().etcds());
         List<BackupPlace> places = new ArrayList<>();
         for (BackupStore store : contents.backups()) {
             if (store.backups().contains(name)) {

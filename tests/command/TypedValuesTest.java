@@ -190,27 +190,42 @@ class TypedValuesTest {
                         .prune("--cluster", "a.tld", "--keep-last", "1");
         assertEquals(2, ran.code(), ran.err());
         assertTrue(ran.err().contains("KOPS_STATE_STORE is not a URL"), ran.err());
+        assertEquals(2, policyWith("KOPS_STATE_STORE", url).code());
     }
 
     @Test
     void a_policy_has_the_region_of_the_environment_and_never_a_zone() {
-        Harness.Ran capitals = policyIn("EU-CENTRAL-1");
+        Harness.Ran capitals = policyWith("AWS_REGION", "EU-CENTRAL-1");
         assertTrue(capitals.out().contains("eu-central-1"), capitals.out());
 
-        Harness.Ran zone = policyIn("eu-central-1a");
+        Harness.Ran zone = policyWith("AWS_REGION", "eu-central-1a");
         assertEquals(2, zone.code(), zone.out());
         assertTrue(zone.err().contains("'eu-central-1a' is not a region"), zone.err());
     }
 
-    private static Harness.Ran policyIn(String region) {
+    private static Harness.Ran policyWith(String variable, String value) {
         String[] args = {"--cluster", "a.tld", "--iam-policy"};
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
-        Map<String, String> env = Map.of("AWS_REGION", region);
+        Map<String, String> env = Map.of(variable, value);
         Console console = new Console(stream, stream, false, false, env, InstantSource.system());
         int code = new SnapshotAll().run(args, console);
         String text = out.toString(StandardCharsets.UTF_8);
         return new Harness.Ran(code, text, text);
+    }
+
+    @Test
+    void a_corrected_name_leaves_the_profile_and_the_files_alone() {
+        String[] words = {"--cluster", "Prod", "--profile", "PROD", "--report=/tmp/a prod"};
+        Invocation typed =
+                new Invocation(
+                        new CommandLine(new SnapshotAll()).getCommandSpec(), words, Map.of());
+
+        typed.replace("prod", "prod.tld");
+
+        assertEquals(
+                List.of("--cluster", "prod.tld", "--profile", "PROD", "--report=/tmp/a prod"),
+                typed.arguments());
     }
 
     @Test

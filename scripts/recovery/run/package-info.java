@@ -31,5 +31,5 @@
 //SOURCES VolumeSupply.java
 //SOURCES Watch.java
 
-/** Checks, confirms and locks, then takes the first step of the plan until none is left. */
+/** Checks and locks, then takes the first step of the plan until none is left. */
 package scripts.recovery.run;

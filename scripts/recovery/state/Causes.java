@@ -38,6 +38,7 @@ public record Causes(List<Finding> findings, List<Problem> warnings) {
         for (EtcdCluster etcd : now.etcds()) {
             List<MemberHealth> members = members(etcd, now);
             members.forEach(member -> faultOf(member, now).ifPresent(findings::add));
+            // This includes the members of the etcd clusters before this one.
             boolean isAnyDamaged =
                     findings.stream().anyMatch(found -> found.cause() == Cause.DAMAGED);
             findings.addAll(ofWaitingMembers(etcd, members, isAnyDamaged, now));
