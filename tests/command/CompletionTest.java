@@ -95,6 +95,6 @@ class CompletionTest {
         assertEquals(2, ran.code());
         assertEquals("", ran.out());
         assertEquals(List.of("Error: Invalid value for positional parameter at index 0 (SHELL): expected one of [bash, zsh] "
-                + "(case-sensitive) but was 'fish'", "Try: ./jbang completion --help"), ran.errLines());
+                + "(case-insensitive) but was 'fish'", "Try: ./jbang completion --help"), ran.errLines());
     }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import output.Console;
 import picocli.CommandLine.Command;
 import practice.Cloud;
+import practice.World;
 import practice.Worlds;
 import command.Context;
 import command.ReportingCommand;
@@ -38,6 +40,9 @@ import support.ShellLine;
 class PrintedTextTest {
     private static final String SECRET = "s3cr3t";
     private static final String EVIL = "x\u001b[2J\u001b[32mHEALTHY\u001b[0m\u009b1A\u007f\u202e\u2028\r\u0007y";
+    /** A name in an option may have control characters. Invisible ones are a usage error there, and come only from tags. */
+    private static final String CONTROLS = EVIL.replace("\u202e\u2028", "");
+    private static final String INVISIBLE = "x\u202e\u2028\udb40\udc01y";
     private static final Pattern MOVES_A_TERMINAL = Pattern.compile("[\\p{Cc}\\p{Cf}\u2028\u2029&&[^\n]]");
 
     @TempDir
@@ -60,6 +65,11 @@ class PrintedTextTest {
         assertEquals(lines.size() - 1, lines.stream().takeWhile(line -> !line.startsWith("Try: ")).count(), ran.err());
     }
 
+    private static World withInvisibleName() {
+        return Worlds.kops(INVISIBLE, Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main"),
+                new LinkedHashMap<>(Map.of("a", Worlds.REGION + "a")));
+    }
+
     private interface Run {
         Harness.Ran with(String... args);
     }
@@ -77,7 +87,8 @@ class PrintedTextTest {
             Harness tool = terminal ? new Harness(cloud.endpoint()).onTerminal().with(Map.of()) : new Harness(cloud.endpoint());
             for (Run command : commands(tool)) {
                 isSafe(command.with("-o", "table", "--cluster", EVIL).shown());
-                isSafe(command.with("-o", "json", "--cluster", EVIL).shown());
+                isSafe(command.with("-o", "table", "--cluster", CONTROLS).shown());
+                isSafe(command.with("-o", "json", "--cluster", CONTROLS).shown());
                 isErrorWithRemedy(command.with("--cluster", "c", EVIL));
                 isErrorWithRemedy(command.with("--" + EVIL));
                 isErrorWithRemedy(command.with("--report", "/nowhere/" + EVIL));
@@ -88,22 +99,27 @@ class PrintedTextTest {
 
     @Test
     void json_keeps_a_value_that_is_shown_as_escapes() throws Exception {
-        try (Cloud cloud = Cloud.start(Worlds.named("two-volumes-gone"))) {
-            Harness.Ran ran = new Harness(cloud.endpoint()).verify("-o", "json", "--cluster", EVIL + "\udb40\udc01");
-            isSafe(ran.out());
-            assertEquals(EVIL + "\udb40\udc01", ran.json().get("cluster").asString());
+        try (Cloud cloud = Cloud.start(withInvisibleName())) {
+            Harness.Ran typed = new Harness(cloud.endpoint()).verify("-o", "json", "--cluster", CONTROLS);
+            isSafe(typed.out());
+            assertEquals(CONTROLS, typed.json().get("cluster").asString());
+
+            Harness.Ran tagged = new Harness(cloud.endpoint()).verify("-o", "json");
+            isSafe(tagged.out());
+            assertEquals(INVISIBLE, tagged.json().get("cluster").asString());
         }
     }
 
     @Test
     void a_page_and_a_report_file_hold_no_escapes() throws Exception {
-        try (Cloud cloud = Cloud.start(Worlds.named("two-volumes-gone"))) {
+        try (Cloud cloud = Cloud.start(withInvisibleName())) {
             Path page = folder.resolve("p.html");
             Path report = folder.resolve("r.json");
-            new Harness(cloud.endpoint()).verify("--cluster", EVIL, "--page", page.toString(), "--report", report.toString());
+            new Harness(cloud.endpoint()).verify("--cluster", CONTROLS, "--page", page.toString(), "--report", report.toString());
             isSafe(Files.readString(page));
             isSafe(Files.readString(report));
             assertTrue(Files.readString(page).contains("x\\u001b[2J"), Files.readString(page));
+            assertTrue(Files.readString(page).contains("x\\u202e"), Files.readString(page));
         }
     }
 
