@@ -136,17 +136,13 @@ public record AwsErrors(
         String typed = aws.profile(invocation.env());
         Names profiles = new Names(failure.profiles());
         String tryCommand =
-                profiles.nearly(typed)
-                        .map(meant -> withProfile(typed, meant))
-                        .orElse("aws configure list-profiles");
+                profiles.nearly(typed).map(this::withProfile).orElse("aws configure list-profiles");
         String what = failure.getMessage() + "; known profiles: " + profiles.nearestInWords(typed);
         return new Foreseen(Outcome.UNKNOWN, failure.code(), what, tryCommand);
     }
 
-    private String withProfile(String typed, String meant) {
-        invocation.replace(typed, meant);
-        List<String> words = invocation.arguments();
-        String option = words.contains(meant) ? "" : CommandWords.option("--profile", meant);
-        return invocation.again(words) + option;
+    private String withProfile(String meant) {
+        List<String> words = invocation.without(List.of("--profile"));
+        return invocation.again(words) + CommandWords.option("--profile", meant);
     }
 }
