@@ -218,7 +218,7 @@ public final class Connection {
         return configured(() -> {
             Optional<URI> named = endpoints.of(variable);
             named.ifPresent(builder::endpointOverride);
-            return endpoints.building(() -> builder.region(region).credentialsProvider(credentials).httpClient(http(named))
+            return endpoints.building(variable, () -> builder.region(region).credentialsProvider(credentials).httpClient(http(named))
                     .overrideConfiguration(c -> more.accept(c.defaultProfileFile(endpoints.files())
                             .defaultProfileName(endpoints.profile())
                             .addExecutionInterceptor(calls).addExecutionInterceptor(transport.log()))).build());

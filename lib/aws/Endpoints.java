@@ -16,6 +16,7 @@ import software.amazon.awssdk.regions.ServiceMetadata;
 
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -156,11 +157,9 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
         OF_SIGN_IN.values().forEach(this::of);
     }
 
-    /**
-     * Builds a client that has its endpoint already. The SDK would use an empty variable as URL.
-     */
-    <T> T building(Supplier<T> client) {
-        return withProperties(new HashMap<>(Map.of(IGNORE_PROPERTY, "true")), client);
+    /** Builds the client of a service, which has its endpoint already if {@link #of} names one. */
+    <T> T building(String variable, Supplier<T> client) {
+        return withProperties(List.of(variable), new HashMap<>(), client);
     }
 
     /**
@@ -171,15 +170,21 @@ record Endpoints(Optional<URI> option, Map<String, String> env, ProfileFile file
         Map<String, String> properties = new HashMap<>();
         OF_SIGN_IN.forEach((property, variable) ->
                 of(variable).ifPresent(url -> properties.put(property, url.toString())));
-        properties.put(IGNORE_PROPERTY, String.valueOf(properties.isEmpty()));
         if (SdkSystemSetting.AWS_REGION.getStringValue().orElse("").isBlank()) {
             properties.put(SdkSystemSetting.AWS_REGION.property(), region);
         }
-        return withProperties(properties, credentials);
+        return withProperties(OF_SIGN_IN.values(), properties, credentials);
     }
 
     /** The properties are set only for this call, because one process may use two profiles. */
-    private <T> T withProperties(Map<String, String> properties, Supplier<T> call) {
+    private <T> T withProperties(
+            Collection<String> variables, Map<String, String> properties, Supplier<T> call) {
+        // The SDK would take an empty variable for a URL. Otherwise it must read its own settings,
+        // or an endpoint in a system property would lead to AWS.
+        boolean isOnlyCleared =
+                variables.stream().anyMatch(variable -> isCleared(env, variable))
+                        && variables.stream().allMatch(variable -> of(variable).isEmpty());
+        properties.put(IGNORE_PROPERTY, String.valueOf(areIgnored() || isOnlyCleared));
         properties.put(ProfileFileSystemSetting.AWS_PROFILE.property(), profile);
         synchronized (Endpoints.class) {
             Map<String, String> before = new HashMap<>();

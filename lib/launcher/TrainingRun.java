@@ -95,14 +95,13 @@ final class TrainingRun {
         openTls();
         Connection.warmUp(Optional.empty());
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        Console console = new Console(nowhere, nowhere, false, false, Map.of("KOPS_CLUSTER_NAME", "rehearsal.example.com"),
-                InstantSource.system());
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        Map<String, String> env = Map.of("KOPS_CLUSTER_NAME", "rehearsal.example.com", "AWS_ENDPOINT_URL", endpoint);
+        Console console = new Console(nowhere, nowhere, false, false, env, InstantSource.system());
         List<String> words = new ArrayList<>();
         words.addAll(List.of("--output", "json", "--endpoint-url", endpoint));
         boolean judged = JUDGED.contains(run(script, words, console));
-        // Once more, with the endpoint from where AWS_ENDPOINT_URL would bring it.
-        System.setProperty("aws.endpointUrl", endpoint);
+        // Once more, with the endpoint from AWS_ENDPOINT_URL.
         words.subList(words.size() - 2, words.size()).clear();
         words.set(words.size() - 1, "table");
         judged &= JUDGED.contains(run(script, words, console));

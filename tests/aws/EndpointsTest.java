@@ -274,4 +274,27 @@ class EndpointsTest {
         assertEquals(services("ec2 kms s3 ebs"), asked.get("B"));
         assertEquals(Set.of(), asked.get("A"));
     }
+
+    @Test
+    void an_endpoint_in_a_system_property_never_means_aws() throws IOException {
+        config(
+                """
+                [profile base]
+                aws_access_key_id = x
+                aws_secret_access_key = x
+                [profile role]
+                role_arn = arn:aws:iam::123456789012:role/ops
+                source_profile = base
+                """);
+        System.setProperty("aws.endpointUrl", filled("http://B"));
+        try {
+            for (String profile : List.of("base", "role")) {
+                Connection connection = open(Optional.of(profile), Map.of());
+                assertThrows(AwsFailure.class, () -> new Ec2Queries(connection).facts());
+            }
+        } finally {
+            System.clearProperty("aws.endpointUrl");
+        }
+        assertEquals(List.of(services("ec2 sts"), Set.of()), List.of(asked.get("B"), atAws()));
+    }
 }
