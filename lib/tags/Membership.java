@@ -27,8 +27,9 @@ public record Membership(String etcd, String member) {
      * then corrects the etcd tag (awstasks/ebsvolume.go), so a wrong etcd tag does not take a volume from its member.
      */
     public static Optional<String> among(List<String> members, Tagged volume, String etcd) {
+        Optional<VolumeName> named = VolumeName.of(volume).filter(name -> name.etcd().equals(etcd));
         return claimed(volume, etcd).filter(members::contains)
-                .or(() -> VolumeName.of(volume).filter(n -> n.etcd().equals(etcd)).map(VolumeName::member).filter(members::contains));
+                .or(() -> named.map(VolumeName::member).filter(members::contains));
     }
 
     /** By the parked etcd tag of a retired volume, else by the parked Name: the volume may have lost its etcd tag before. */
@@ -61,7 +62,8 @@ public record Membership(String etcd, String member) {
 
     /** The etcd clusters that the volume's live or parked tags name, without mistyped ones. */
     public static Stream<String> etcdsOf(Tagged volume) {
-        return etcdKeys(volume).sorted().map(OwnTags::unpark).map(EtcdTag::etcdOfKey).filter(etcd -> !isMistyped(volume, etcd));
+        Stream<String> keys = etcdKeys(volume).sorted().map(OwnTags::unpark);
+        return keys.map(EtcdTag::etcdOfKey).filter(etcd -> !isMistyped(volume, etcd));
     }
 
     private static Stream<String> etcdKeys(Tagged volume) {
