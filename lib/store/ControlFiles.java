@@ -10,16 +10,24 @@ import tags.ProblemCode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What both checks ask of a backup store: whether etcd-manager will keep the data that it has. */
 public final class ControlFiles {
     private ControlFiles() {}
 
-    /** Only a lifecycle rule that does no harm within 30 days is a warning. */
-    public static List<Problem> check(Connection connection, StoreContents contents, Instant now) {
+    /**
+     * Only a lifecycle rule that does no harm within 30 days is a warning.
+     *
+     * @param unformed the etcd clusters that have never had data. etcd-manager forms one only while
+     *     etcd-cluster-created is missing, so nobody must be told to write that file
+     */
+    public static List<Problem> check(
+            Connection connection, StoreContents contents, Instant now, Set<String> unformed) {
         List<BackupStore> stores =
                 contents.backups().stream()
                         .filter(store -> isManaged(contents.spec(), store.etcd()))
+                        .filter(store -> !unformed.contains(store.etcd()))
                         .toList();
         List<Problem> problems = new ArrayList<>();
         for (BackupStore store : stores) {

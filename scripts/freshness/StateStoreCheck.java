@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads each cluster's state store, if one is named, and checks the S3 backups of the etcd clusters
@@ -67,7 +68,7 @@ public final class StateStoreCheck {
         StoreContents contents = all.only(etcds);
         contents.problems().forEach(ops.report()::add);
         etcds.forEach(etcd -> backups.check(contents, etcd, cluster.isRunning(etcd)));
-        ControlFiles.check(ops.session().connection(), contents, ops.report().startedAt())
+        ControlFiles.check(ops.session().connection(), contents, ops.report().startedAt(), Set.of())
                 .forEach(ops.report()::add);
     }
 
