@@ -31,6 +31,7 @@ import command.CommandLines.FailedVolumes;
 import command.Context;
 import command.DurationForm;
 import command.ReportingCommand;
+import command.VolumeCheck;
 
 import html.JudgementPage;
 
@@ -100,7 +101,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
         List<ClusterState> states = read(ops, stateStore);
         List<EtcdCluster> all = new ArrayList<>();
         for (ClusterState state : states) {
-            ops.report().check().about(state.cluster(), () -> all.addAll(check(ops, state)));
+            ops.report().about(state.cluster(), () -> all.addAll(check(ops, state)));
         }
 
         QuorumSummary summary = new QuorumSummary(states, all);
@@ -109,10 +110,13 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
     }
 
     private List<EtcdCluster> check(Context ops, ClusterState state) {
-        ClusterCheck check = new ClusterCheck(ops, state);
-        List<EtcdCluster> etcds = check.checkVolumes();
-        check.checkBackupStores(etcds);
-        check.checkInitialization(etcds);
+        VolumeCheck volumes = new VolumeCheck(ops, state);
+List<EtcdCluster> etcds = volumes.checkVolumes();
+volumes.checkControlFiles(etcds);
+
+ClusterCheck check = new ClusterCheck(ops, state, volumes.store());
+check.describeBackups(etcds);
+check.checkInitialization(etcds);
         check.checkRestoreByHand(etcds);
         check.checkRecycleBin(etcds);
         check.suggestRecovery(etcds, inspection);

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Check that each etcd cluster has a recent, restorable snapshot set. Read-only.
+//DESCRIPTION Check that each cluster could be recovered now: its volumes, snapshots and S3 backups. Read-only.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
@@ -26,13 +26,16 @@
 
 package scripts;
 
+import cluster.EtcdCluster;
 import aws.Connection;
 
 import command.ClusterOptions;
+import command.ClusterState;
 import command.Context;
 import command.DurationForm;
 import command.OutputFile;
 import command.ReportingCommand;
+import command.VolumeCheck;
 
 import data.EtcdPrograms.EtcdOptions;
 import data.Workplace;
@@ -49,6 +52,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import report.Outcome;
+import report.Problem;
 
 import restoretest.StartOptions;
 
@@ -65,32 +69,33 @@ import scripts.freshness.Survey;
 import sets.VanishedCluster;
 
 import store.BackupStores;
-import store.StoreContents;
 
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Notices when backups have stopped. The volumes show the current members, and a snapshot set
- * counts only if it can be restored to them.
+ * The one check that a schedule runs. It fails for the volumes as verify-quorum-volumes does, and if no recent snapshot set or S3 backup can be restored to their members.
  */
 @Command(
         name = "verify-snapshots",
         description = {
-            "Check that each etcd cluster has a recent, restorable snapshot set. Read-only."
+            "Check that each cluster could be recovered now: its volumes, snapshots and S3 backups. Read-only."
         },
         exitCodeList = {
-            "0:every etcd cluster has a restorable snapshot set of its current members that is no older than --max-age, and nothing was found that endangers the data",
-            "1:internal error, or JBang could not build the script",
+            "0:every member has a usable volume, every etcd cluster has a restorable snapshot set no older than --max-age, and nothing was found that endangers the data",
+"1:internal error, or JBang could not build the script",
             "2:usage error",
-            "20:an etcd cluster has no such snapshot set, no recent S3 backup or no volumes, or its data is in danger",
-            "21:a quorum can be restored, but a member's data is damaged, snapshots keep failing, or they exceed --max-skew",
-            "22:something could not be read, the restore test could not run, or the metrics could not be written",
+            "20:an etcd cluster has lost quorum, has two volumes for one member, or has no such snapshot set or recent S3 backup, or its data is in danger",
+"21:a member has no usable volume, a restart would lose the quorum or writes, a member's data is damaged, snapshots keep failing, or they exceed --max-skew",
+"22:something could not be read, the restore test could not run, or the metrics could not be written",
             "130:interrupted"
         },
         footer = {
@@ -114,8 +119,7 @@ public final class VerifySnapshots extends ReportingCommand {
             paramLabel = "DURATION",
             converter = DurationForm.class,
             description =
-                    "exit 20 if etcd-manager's latest S3 backup is older than this; needs a state store (default: 2h, unless all "
-                            + "nodes are stopped)")
+                    "exit 20 if etcd-manager's latest S3 backup is older than this, once a node has run for 30 minutes; needs a state store (default: 2h)")
     private Duration maxBackupAge;
 
     @Option(
@@ -162,30 +166,50 @@ public final class VerifySnapshots extends ReportingCommand {
     protected Outcome run(Context ops) {
         PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
         Checks checks = checks(ops);
-        view = Optional.of(new FreshnessView(ops, checks.sets, checks.stores));
+        String stateStore = stores.named(ops.console().env());
+view = Optional.of(new FreshnessView(ops, checks.sets, checks.stores, !stateStore.isEmpty()));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
 
-        Survey survey = Survey.read(ops, maxAge);
-        for (String name : survey.clusters()) {
-            ops.report().check().about(name, () -> check(ops, checks, survey, name));
-        }
+        Survey survey = Survey.read(ops, maxAge, stateStore);
+        Set<Problem> ofVolumes = checkVolumes(ops, survey);
+for (String name : survey.clusters()) {
+ops.report().about(name, () -> check(ops, checks, survey, name));
+}
 
-        FreshnessReport report = new FreshnessReport(ops, survey, checks.sets);
-        Outcome outcome = report.conclude();
+FreshnessReport report = new FreshnessReport(ops, survey, checks.sets, ofVolumes);
+Outcome outcome = report.conclude();
         if (metrics != null) {
             report.writeMetrics(metrics, checks.stores.newestBackups(), checks.tests.failed());
         }
         return outcome;
     }
 
-    private void check(Context ops, Checks checks, Survey survey, String name) {
-        Optional<StoreContents> store = checks.stores.read(survey, name);
-        CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, store);
+    /** Returns the problems that it has found. A backup region needs no volumes. */
+private static Set<Problem> checkVolumes(Context ops, Survey survey) {
+List<Problem> before = ops.report().problems();
+for (ClusterState state : survey.selected().values()) {
+if (!survey.hasOnlyCopies(state.cluster())) {
+new VolumeCheck(ops, state).checkVolumes();
+}
+}
+Set<Problem> found = new HashSet<>(ops.report().problems());
+before.forEach(found::remove);
+return found;
+}
 
-        // Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
+private void check(Context ops, Checks checks, Survey survey, String name) {
+List<EtcdCluster> etcds = ops.report().status().of(name);
+if (survey.selected().containsKey(name)) {
+new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles(etcds);
+}
+CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, etcds);
+
+// Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
         List<Freshness> latest = checks.sets.check(survey, cluster);
         if (start.isAsked()) {
-            latest.forEach(each -> each.counts().ifPresent(checks.tests::run));
+            for (Freshness each : latest) {
+ops.report().about(name, each.etcd(), () -> each.counts().ifPresent(checks.tests::run));
+}
         }
         checks.stores.checkBackups(cluster, latest);
         if (inspection.isAsked()) {
@@ -200,14 +224,14 @@ public final class VerifySnapshots extends ReportingCommand {
     private Checks checks(Context ops) {
         Workplace workplace = workplace(ops);
         Connection connection = ops.session().connection();
-        Optional<Duration> required = Optional.ofNullable(maxBackupAge);
+        Duration limit = Objects.requireNonNullElse(maxBackupAge, BackupCheck.DEFAULT_MAX_AGE);
         BackupCheck backups =
-                new BackupCheck(connection, workplace, backupDepth(), required, ops.report());
+                new BackupCheck(connection, workplace, backupDepth(), limit, ops.report());
         return new Checks(
                 new FreshnessCheck(
                         ops, maxAge, Optional.ofNullable(maxSkew), inspection, start.isAsked()),
                 new RestoreTests(ops, start, workplace),
-                new StateStoreCheck(ops, stores, backups),
+                new StateStoreCheck(ops, backups),
                 new ResetWatch(ops, backups, inspection, workplace));
     }
 

@@ -23,6 +23,11 @@ public record Instance(
         return state.equals("running");
     }
 
+    /** False if EC2 does not tell. */
+    public boolean wasStartedAfter(Instant time) {
+        return launchedAt.isAfter(time) && launchedAt.isBefore(Instant.MAX);
+    }
+
     /** The same instance after somebody has started it. */
     public Instance started() {
         return new Instance(id, "running", zone, rootDevice, account, tags, launchedAt);

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
+import tags.ClusterTags;
 import tags.CopiedTags;
 import tags.EtcdTag;
 import tags.LiveTags;
@@ -29,16 +29,12 @@ public record SnapshotRecord(
     public static final Duration SETTLED = Duration.ofDays(7);
     /** What EC2 names as the volume of a copied snapshot. */
     public static final String OF_COPY = "vol-ffffffff";
-    private static final Set<String> WHOLE = Set.of(OwnTags.SET, OwnTags.CLUSTER, OwnTags.ETCD, OwnTags.MEMBER, OwnTags.MEMBERS,
-            OwnTags.ZONE, OwnTags.SOURCE_VOLUME);
-    private static final Set<String> BESIDE = Set.of(OwnTags.STATE, OwnTags.SOURCE_START_AT, OwnTags.MAYBE_EMPTY, OwnTags.AT_REST,
-            OwnTags.KEEP_UNTIL, OwnTags.COPY_OF);
-
+    
     public static SnapshotRecord of(Map<String, String> tags) {
         Optional<String> live = isOurs(tags) ? Optional.empty() : etcdKey(tags);
         return new SnapshotRecord(
                 tag(tags, OwnTags.SET),
-                tag(tags, OwnTags.CLUSTER).or(() -> tag(tags, LiveTags.KUBERNETES_CLUSTER)),
+                tag(tags, OwnTags.CLUSTER).or(() -> tag(tags, LiveTags.KUBERNETES_CLUSTER)).or(() -> live.flatMap(any -> otherCluster(tags))),
                 tag(tags, OwnTags.ETCD).or(() -> live.map(EtcdTag::etcdOfKey)),
                 tag(tags, OwnTags.MEMBER).or(() -> copiedMember(tags, live)),
                 members(tags, live),
@@ -46,9 +42,20 @@ public record SnapshotRecord(
                 tag(tags, OwnTags.KMS_KEY));
     }
 
+    /** Teams remove KubernetesCluster from snapshots, so that the cluster cannot delete them. Two other tags name it too. */
+    private static Optional<String> otherCluster(Map<String, String> tags) {
+        List<String> named = ClusterTags.evidence(() -> tags).stream().distinct().toList();
+        return named.size() == 1 ? Optional.of(named.get(0)) : Optional.empty();
+    }
+
     /** Empty unless both the etcd cluster and the member were recorded. */
     public Optional<Membership> membership() {
         return etcd.flatMap(of -> member.map(name -> new Membership(of, name)));
+    }
+
+    /** Whether the tags say whose data it is, also once the volume is deleted. */
+    public boolean isIdentified() {
+        return cluster.isPresent() && membership().isPresent();
     }
 
     /** A part that nobody recorded contradicts nothing. */
@@ -85,11 +92,9 @@ public record SnapshotRecord(
     /** The snapshot with no other tags than those that a record is read from, and with words that many snapshots share. */
     public static Snapshot only(Snapshot s) {
         Map<String, String> kept = new HashMap<>();
-        boolean isWhole = s.tags().keySet().containsAll(WHOLE) && EtcdTag.KNOWN_ETCDS.contains(s.tags().get(OwnTags.ETCD));
         for (Map.Entry<String, String> tag : s.tags().entrySet()) {
             String key = tag.getKey();
-            boolean isRead = key.startsWith(OwnTags.PREFIX) || key.startsWith("aws:") || LiveTags.isLive(key);
-            if (isWhole ? WHOLE.contains(key) || BESIDE.contains(key) : isRead) {
+            if (key.startsWith(OwnTags.PREFIX) || key.startsWith("aws:") || LiveTags.isLive(key)) {
                 kept.put(key.intern(), tag.getValue().intern());
             }
         }
@@ -124,13 +129,13 @@ public record SnapshotRecord(
 
     /** Whether the snapshot shows that the volume is in use, since it was taken so long after the volume was made. */
     public static boolean showsUse(Snapshot snapshot, Volume volume) {
-        return isLateOnNode(snapshot, volume) && !isMaybeEmpty(snapshot);
+        return snapshot.source().equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume) && !isMaybeEmpty(snapshot)
+                && snapshot.startAt().isAfter(volume.createdAt().plus(SETTLED));
     }
 
-    /** The same, even if snapshot-all took the volume for empty. */
-    public static boolean isLateOnNode(Snapshot snapshot, Volume volume) {
-        return snapshot.source().equals(volume.id()) && !isOfVolumeAtRest(snapshot, volume)
-                && snapshot.startAt().isAfter(volume.createdAt().plus(SETTLED));
+    /** Whether it is of a snapshot set with which the operator has confirmed the cluster's data. */
+    public static boolean isConfirming(Snapshot snapshot) {
+        return snapshot.record().set().filter(set -> set.startsWith(OwnTags.CONFIRMING_SET)).isPresent();
     }
 
     /** The moment of the data: as copy-snapshots recorded it, else the StartTime of EC2. */

@@ -106,7 +106,7 @@ public final class BlankSuspects {
     private boolean hasSignOfData(Origin origin) {
         boolean isRestored = !origin.wasCreatedEmpty();
         boolean wasReadIntact = origins.facts().isKnown(origin.volume(), Content.Kind.SOUND);
-        return isRestored || wasReadIntact || origin.hasSnapshotInUse();
+        return isRestored || wasReadIntact || origin.hasSnapshotInUse() || origin.isConfirmed();
     }
 
     /**

@@ -1,14 +1,12 @@
 package cluster;
 
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 import cluster.EtcdCluster.Anew;
 import cluster.EtcdCluster.Claim;
@@ -17,7 +15,6 @@ import report.Problem;
 import tags.Characters;
 import tags.EtcdTag;
 import tags.LiveTags;
-import tags.OwnTags;
 import tags.ProblemCode;
 import tags.Reason.Code;
 import report.Problem.Severity;
@@ -33,32 +30,30 @@ public final class Findings {
     }
 
     /**
-     * What speaks against the volumes of one kops cluster, in the order of the judgement.
+     * The problems with the volumes of one kops cluster, by etcd cluster.
      *
      * @param wanted the etcd clusters that were asked for; empty: all
      */
-    public static List<Problem> of(List<EtcdCluster> judged, Set<String> wanted, Facts facts) {
-        Findings findings = new Findings(facts);
-        findings.find(judged, wanted);
-        return findings.problems;
+    public static Map<String, List<Problem>> of(List<EtcdCluster> judged, Set<String> wanted, Facts facts) {
+        Map<String, List<Problem>> found = new LinkedHashMap<>();
+        judged.forEach(etcd -> found.put(etcd.etcd(), new Findings(facts).find(etcd, judged)));
+        if (wanted.isEmpty()) {
+            found.putIfAbsent("events", List.of(eventsUnseen(judged.get(0).cluster())));
+        }
+        return found;
     }
 
-    private void find(List<EtcdCluster> judged, Set<String> wanted) {
-        for (EtcdCluster etcd : judged) {
-            etcd.members().forEach(m -> member(etcd, m));
-            etcd.nearMisses().forEach(c -> nearMiss(etcd, c));
-            undecided(etcd);
-            tooFewMembers(etcd);
-            startOrder(etcd);
-            madeAnew(etcd);
-            problems.addAll(NewerData.of(etcd, judged, facts));
-            problems.addAll(degraded(etcd, facts));
-            oddities(etcd);
-        }
-        List<String> etcds = judged.stream().map(EtcdCluster::etcd).toList();
-        if (wanted.isEmpty() && !etcds.contains("events")) {
-            eventsUnseen(judged.get(0).cluster());
-        }
+    private List<Problem> find(EtcdCluster etcd, List<EtcdCluster> judged) {
+        etcd.members().forEach(m -> member(etcd, m));
+        etcd.nearMisses().forEach(c -> nearMiss(etcd, c));
+        undecided(etcd);
+        tooFewMembers(etcd);
+        startOrder(etcd);
+        madeAnew(etcd);
+        problems.addAll(NewerData.of(etcd, judged, facts));
+        problems.addAll(degraded(etcd, facts));
+        oddities(etcd);
+        return problems;
     }
 
     private void member(EtcdCluster etcd, Member member) {
@@ -191,25 +186,12 @@ public final class Findings {
         String who = etcd.etcd() + " of " + etcd.cluster();
         if (etcd.anew() == Anew.UNTOLD) {
             problems.add(Problem.warning(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": an S3 restore may have filled these volumes. "
-                    + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case",
-                    ProblemCode.MADE_ANEW.remedy() + howToConfirm(etcd)));
-        } else if (etcd.anew() == Anew.SERVED) {
+                    + "If they are still empty, quorum is lost. The EC2 API cannot show which is the case"));
+        } else if (etcd.anew() == Anew.SERVED && !facts.served().get(etcd.etcd()).equals(Facts.CONFIRMED)) {
             problems.add(Problem.note(ProblemCode.MADE_ANEW, etcd.etcd(), who + ": these volumes were created "
                     + "empty, but a backup shows that etcd was up on them at " + facts.served().get(etcd.etcd()),
                     "confirm that your data is there: kubectl get namespaces"));
         }
-    }
-
-    /** Without a backup that shows a quorum, only the operator can say that the volumes were filled. */
-    private String howToConfirm(EtcdCluster etcd) {
-        List<String> ids = new ArrayList<>();
-        for (Volume volume : etcd.volumes()) {
-            facts.snapshotsOf(volume.id()).stream()
-                    .filter(snapshot -> SnapshotRecord.isMaybeEmpty(snapshot) && SnapshotRecord.isLateOnNode(snapshot, volume))
-                    .max(Comparator.comparing(Snapshot::startAt)).ifPresent(newest -> ids.add(newest.id()));
-        }
-        return ids.isEmpty() ? "" : ". If they have your data, record that: aws ec2 delete-tags --resources " + String.join(" ", ids)
-                + " --tags Key=" + OwnTags.MAYBE_EMPTY;
     }
 
     /** A warning for each volume that EC2 reports as degraded. */
@@ -235,8 +217,8 @@ public final class Findings {
     }
 
     /** A kops spec may do without events, so this is no loss. Who names the etcd cluster has it judged. */
-    private void eventsUnseen(String cluster) {
-        problems.add(Problem.warning(ProblemCode.EVENTS_UNSEEN, "events",
-                "no volumes found for the events etcd cluster of " + cluster));
+    private static Problem eventsUnseen(String cluster) {
+        return Problem.warning(ProblemCode.EVENTS_UNSEEN, "events",
+                "no volumes found for the events etcd cluster of " + cluster);
     }
 }

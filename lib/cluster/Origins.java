@@ -36,7 +36,7 @@ record Origins(
                             volume,
                             ledger.facts().originOf(volume),
                             ledger.isHeldByNode(volume),
-                            ledger.existedAt(member),
+                            ledger.existedAt(etcd, member),
                             snapshots.getOrDefault(member, List.of())));
         }
         return new Origins(ledger, etcd, all, snapshots);

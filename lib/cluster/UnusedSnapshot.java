@@ -58,8 +58,7 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                 || usable.stream()
                         .flatMap(claim -> facts.snapshotsOf(claim.volume().id()).stream())
                         .filter(own -> own.startAt().isAfter(last.startAt()))
-                        .flatMap(own -> own.record().set().stream())
-                        .anyMatch(set -> set.startsWith(OwnTags.CONFIRMING_SET));
+                        .anyMatch(SnapshotRecord::isConfirming);
     }
 
     private static boolean mayStartWithData(Claim claim, EtcdCluster etcd, Facts facts) {

@@ -129,10 +129,10 @@ final class VolumeReasons {
         boolean isAttached = volume.attachedTo().isPresent();
         boolean isForeign =
                 isAttached && holder.filter(i -> ClusterTags.isNodeOf(cluster, i)).isEmpty();
-        boolean isOnStopped = !isForeign && holder.filter(i -> !i.isRunning()).isPresent();
+        
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
-        if (!isReady || isOnStopped) {
+        if (!isReady) {
             reasons.add(Reason.of(Code.NOT_READY));
         }
         if (isForeign) {

@@ -1,5 +1,6 @@
 package command;
 
+import sets.ConfirmedData;
 import account.Snapshot;
 import account.Volume;
 
@@ -114,7 +115,8 @@ public record ClusterStateLoader(
         return withStores(state.index(), List.of(state.cluster()), stateStore).get(0);
     }
 
-    private List<ClusterState> complete(
+    /** Adds the optional reads to facts that have all nodes and snapshots of these clusters. */
+public List<ClusterState> complete(
             Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
         LeftBehind.warnings(listed, clusters).forEach(report::add);
         Facts facts = withVolumeAndKeyStates(listed, clusters);
@@ -267,8 +269,8 @@ public record ClusterStateLoader(
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts())
-                .forEach(finding -> report.add(inThisRegion(finding)));
-        IgnoredValues.inTags(index, cluster).forEach(report::add);
+.forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found, cluster)));
+report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
             report.status().addDeleted(cluster);
@@ -276,12 +278,20 @@ public record ClusterStateLoader(
         return statuses;
     }
 
-    /** A hint that ends in a command for the tags of snapshots must work where it is pasted. */
-    private Problem inThisRegion(Problem finding) {
-        if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
-            return finding;
-        }
-        String hint = finding.hint() + commands.awsOptions();
+    private void add(List<Problem> findings, String cluster) {
+findings.forEach(finding -> report.add(withCommand(finding, cluster)));
+}
+
+/** A hint that ends in a command must work where it is pasted. */
+private Problem withCommand(Problem finding, String cluster) {
+if (finding.is(ProblemCode.MADE_ANEW) && finding.severity() == Severity.WARNING) {
+String confirm = commands.of(List.of("snapshot-all", "--cluster", cluster), ConfirmedData.options(report.startedAt()), commands.stateStore());
+return finding.withHint(finding.hint() + ". Only if the cluster has the data that you want: " + confirm);
+}
+if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
+return finding;
+}
+String hint = finding.hint() + commands.awsOptions();
         return finding.withHint(hint);
     }
 }

@@ -16,6 +16,7 @@
 //SOURCES ReportingCommand.java
 //SOURCES TextForm.java
 //SOURCES UnusableKey.java
+//SOURCES VolumeCheck.java
 //DEPS info.picocli:picocli:4.7.7
 //DEPS tools.jackson.core:jackson-databind:3.3.1
 //DEPS tools.jackson.core:jackson-core:3.3.1

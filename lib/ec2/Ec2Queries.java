@@ -215,13 +215,17 @@ public final class Ec2Queries implements ClusterSearch {
             seen.removeAll(instances.keySet());
         }
         instances.putAll(instances(seen));
+        return withOrigins(new Facts(volumes, instances, known), etcd);
+    }
+
+    private Facts withOrigins(Facts facts, List<Volume> etcd) {
         Set<String> unread = new TreeSet<>();
         for (Volume volume : etcd) {
-            if (volume.snapshot().startsWith("snap-") && !known.containsKey(volume.snapshot())) {
+            if (volume.snapshot().startsWith("snap-") && facts.originOf(volume).isEmpty()) {
                 unread.add(volume.snapshot());
             }
         }
-        return new Facts(volumes, instances, known).withSnapshots(snapshots(unread)).withReadAt(stop().clock().instant());
+        return facts.withSnapshots(snapshots(unread)).withReadAt(stop().clock().instant());
     }
 
     /**
@@ -654,20 +658,30 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     /**
-     * The snapshots of all present and former etcd volumes, whoever took them, with only the tags that a record is read from.
-     * No filter finds the untagged ones too, and a filter would save no call.
+     * All volumes and control-plane nodes, and the snapshots of all present and former etcd volumes, whoever took them. No filter
+     * finds the untagged snapshots too, and a filter would save no call.
      */
-    public List<Snapshot> snapshotsOfEtcd(Facts seen) {
+    public Facts wholeRegion() {
+        List<Volume> volumes = volumes();
+        List<Volume> etcd = volumes.stream().filter(Ec2Queries::isEtcd).toList();
+        Facts facts = withNodes(NOTHING.withVolumes(volumes));
+        Map<String, Instance> instances = new HashMap<>(facts.instances());
+        instances.putAll(instances(etcd.stream().flatMap(volume -> volume.attachedTo().stream())
+                .filter(id -> !instances.containsKey(id)).distinct().toList()));
+        return withOrigins(facts.withInstances(instances).withSnapshots(snapshotsOfEtcd(facts, etcd)), etcd);
+    }
+
+    private List<Snapshot> snapshotsOfEtcd(Facts seen, List<Volume> etcd) {
         List<Snapshot> all = paged("describing snapshots in " + region, token -> {
             Page<Snapshot> page = snapshotPage(token);
             return new Page<>(page.items().stream().map(SnapshotRecord::only).toList(), page.nextToken());
         });
-        Predicate<Snapshot> isRecorded = each -> each.tags().containsKey(OwnTags.SET) || each.record().etcd().isPresent();
+        Predicate<Snapshot> isRelated = each -> EtcdSnapshots.includes(each) || !seen.createdFrom(each.id()).isEmpty();
         Set<String> volumes = new HashSet<>();
-        seen.volumes().stream().filter(Ec2Queries::isEtcd).forEach(volume -> volumes.add(volume.id()));
-        all.stream().filter(isRecorded).forEach(each -> volumes.add(each.source()));
+        etcd.forEach(volume -> volumes.add(volume.id()));
+        all.stream().filter(isRelated).forEach(each -> volumes.add(each.source()));
         volumes.remove(SnapshotRecord.OF_COPY);
-        return all.stream().filter(isRecorded.or(each -> volumes.contains(each.volume()))).toList();
+        return all.stream().filter(each -> volumes.contains(each.volume()) || isRelated.test(each)).toList();
     }
 
     /** The snapshots with our tags, or with a copy of a volume's etcd tag. Later searches use the result. */

@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The snapshots of a region whose tags mention etcd, and the filters that find them. EC2 cuts a
@@ -44,8 +45,7 @@ record EtcdSnapshots(List<Snapshot> all) {
 
     private static boolean isOf(String cluster, Snapshot snapshot) {
         boolean hasVolumeTags =
-                cluster.equals(snapshot.tags().get(LiveTags.KUBERNETES_CLUSTER))
-                        && snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
+                snapshot.record().cluster().equals(Optional.of(cluster)) && snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
         String name = name(snapshot);
         boolean hasVolumeName = name.contains(".etcd-") && name.endsWith("." + cluster);
         return isRecordedFor(cluster, snapshot) || hasVolumeTags || hasVolumeName;

@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
+import cluster.EtcdCluster;
 import cluster.Plural;
 import report.Problem;
 import report.Problem.Severity;
 import tags.ProblemCode;
 import account.SnapshotRecord;
+import account.Volume;
 import sets.SetFindings;
 import sets.SetProof;
 import sets.SnapshotSet;
@@ -78,6 +80,33 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
                 Duration.ZERO);
     }
 
+    /**
+     * The same, but not stale if the etcd cluster or its added members are too new to have a snapshot set yet.
+     *
+     * @param since an older snapshot set is stale
+     */
+    public Freshness allowingForNew(EtcdCluster current, Instant since) {
+        List<String> older = current.members().stream()
+                .filter(member -> member.volume().filter(v -> v.snapshot().isEmpty() && v.createdAt().isAfter(since)).isEmpty())
+                .map(EtcdCluster.Member::name).toList();
+        boolean isNew = older.isEmpty() && !current.members().isEmpty() && all.stream().noneMatch(set -> isOfOtherVolumes(set, current));
+        boolean hasGrown = passed.stream().filter(p -> p.code == ProblemCode.MEMBERS_CHANGED).map(Passed::set)
+                .filter(set -> set.oldestStartAt().orElseThrow().isAfter(since) && !isOfOtherVolumes(set, current))
+                .anyMatch(set -> set.membersExpected().containsAll(older));
+        boolean isDue = counts.isEmpty() && (isNew || hasGrown);
+        return isDue ? new Freshness(cluster, etcd, all, counts, passed, Optional.empty(), proof, age) : this;
+    }
+
+    private static boolean isOfOtherVolumes(SnapshotSet set, EtcdCluster current) {
+        List<String> ids = current.volumes().stream().map(Volume::id).toList();
+        return set.parts().stream().anyMatch(part -> !ids.contains(part.sourceVolume()));
+    }
+
+    /** Whether the members are new, and their first snapshot set is still to come. */
+    public boolean isDue() {
+        return counts.isEmpty() && stale.isEmpty();
+    }
+
     /** Whether snapshot-all may still add the snapshots that the set lacks. */
     private static boolean isStarting(SnapshotSet set, Instant now) {
         return set.verdict() == SnapshotSet.Verdict.INCOMPLETE && !set.isMarked() && !set.isMaybeEmpty()
@@ -110,6 +139,10 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
 
     /** Which set counts, how old it is, and why newer sets do not count. */
     public Problem problem() {
+        if (isDue()) {
+            return Problem.warning(ProblemCode.NO_SET, etcd, etcd + " of " + cluster + " has new members, so a snapshot set is due",
+                    "run snapshot-all, or wait for your schedule. The check fails once --max-age has passed without one");
+        }
         List<String> words = new ArrayList<>(List.of(counts.map(s -> "the latest restorable snapshot set, " + named(s) + ", is "
                 + inWords(age) + " old").orElse("no restorable snapshot set found")));
         passed.stream().limit(SHOWN).forEach(p -> words.add(named(p.set) + " " + p.why));

@@ -7,9 +7,7 @@ import report.Report;
 import tags.ProblemCode;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,21 +50,12 @@ public final class CheckResult {
     public record Failure(String cluster, Problem problem, Outcome outcome) {}
 
     private final Report report;
-    private final Map<Problem, String> clusterOf = new HashMap<>();
+    
     private volatile List<Failure> failures = List.of();
     private volatile boolean isConcluded;
 
     CheckResult(Report report) {
         this.report = report;
-    }
-
-    /** Runs the part of a check that concerns one cluster, so that its failures name it. */
-    public void about(String cluster, Runnable check) {
-        int before = report.problems().size();
-        check.run();
-        report.problems().stream()
-                .skip(before)
-                .forEach(problem -> clusterOf.put(problem.asError(), cluster));
     }
 
     /**
@@ -91,9 +80,7 @@ public final class CheckResult {
 
     private Failure failure(Problem error, Function<Problem, Outcome> ofError) {
         Outcome outcome = isUnread(error) ? Outcome.UNKNOWN : ofError.apply(error);
-        // A problem that is found while the clusters are selected has its cluster as its resource.
-        String named = report.clusters().contains(error.resource()) ? error.resource() : "";
-        return new Failure(clusterOf.getOrDefault(error, named), error, outcome);
+        return new Failure(report.subjectOf(error).cluster(), error, outcome);
     }
 
     public static boolean isUnread(Problem problem) {

@@ -51,7 +51,12 @@ public final class StatusSection {
         return List.copyOf(etcdClusters);
     }
 
-    void write(ObjectNode json) {
+    /** Those of one kops cluster. */
+public List<EtcdCluster> of(String cluster) {
+return all().stream().filter(etcd -> etcd.cluster().equals(cluster)).toList();
+}
+
+void write(ObjectNode json) {
         ArrayNode list = json.putArray("etcd_clusters");
         for (EtcdCluster etcd : all()) {
             ObjectNode node =

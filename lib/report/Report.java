@@ -33,12 +33,17 @@ import java.util.regex.Pattern;
  */
 public class Report {
     public static final String FORMAT_VERSION = "1.0";
-    public static final String TOOL_VERSION = "0.8.0";
+    public static final String TOOL_VERSION = "0.9.0";
     public static final DateTimeFormatter RUN_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final Pattern PAGE =
             Pattern.compile("(?<![\\w/.-])(?:runbooks|docs)/[\\w.-]+\\.(?:md|sh)\\b");
+
+    /** The kops cluster and the etcd cluster that a problem concerns. Either may be empty. */
+    public record Subject(String cluster, String etcd) {}
+
+    private static final ScopedValue<Subject> SUBJECT = ScopedValue.newInstance();
 
     private final String command;
     private final Instant startedAt;
@@ -53,7 +58,7 @@ public class Report {
     private Optional<Problem> cause = Optional.empty();
     private Optional<Problem> undecided = Optional.empty();
     private final Map<String, Object> summary = new LinkedHashMap<>();
-    private final List<Problem> problems = new ArrayList<>();
+    private final Map<Problem, Subject> problems = new LinkedHashMap<>();
     private final Set<String> next = new LinkedHashSet<>();
     private final Set<String> undo = new LinkedHashSet<>();
     private final List<Consumer<ObjectNode>> findings = new ArrayList<>();
@@ -100,7 +105,7 @@ public class Report {
 
     /** The first error. */
     public synchronized Optional<Problem> failure() {
-        return problems.stream().filter(Problem::isError).findFirst();
+        return problems().stream().filter(Problem::isError).findFirst();
     }
 
     /** The restore that this run makes, continues, rolls back or plans. */
@@ -114,21 +119,43 @@ public class Report {
     }
 
     public synchronized void add(Problem problem) {
-        if (!problems.contains(problem)) {
-            problems.add(problem);
+        problems.putIfAbsent(problem, SUBJECT.orElse(new Subject("", "")));
+    }
+
+    /** Runs a step, all of whose problems concern this cluster. */
+    public void about(String ofCluster, Runnable step) {
+        about(ofCluster, "", step);
+    }
+
+    /** The same for one of its etcd clusters. */
+    public void about(String ofCluster, String etcd, Runnable step) {
+        ScopedValue.where(SUBJECT, new Subject(ofCluster, etcd)).run(step);
+    }
+
+    /** Without a step that tells, it is the only cluster, or the one that is its resource. */
+    public synchronized Subject subjectOf(Problem problem) {
+        Subject told = problems.get(problem);
+        if (!told.cluster.isEmpty()) {
+            return told;
         }
+        List<String> all = clusters();
+        String named = all.contains(problem.resource()) ? problem.resource() : "";
+        return new Subject(all.size() == 1 ? cluster : named, "");
     }
 
     /** For a command that fails because of what others only warn about. */
     public synchronized void raiseToErrors(Predicate<Problem> fails) {
-        problems.replaceAll(problem -> fails.test(problem) ? problem.asError() : problem);
+        if (problems.keySet().stream().anyMatch(fails)) {
+            restate(problem -> fails.test(problem) ? problem.asError() : problem);
+        }
     }
 
     /** Rewords the problems, and drops those that are then repeated. */
     public synchronized void restate(UnaryOperator<Problem> reworded) {
-        List<Problem> restated = problems.stream().map(reworded).distinct().toList();
+        Map<Problem, Subject> restated = new LinkedHashMap<>();
+        problems.forEach((each, subject) -> restated.putIfAbsent(reworded.apply(each), subject));
         problems.clear();
-        problems.addAll(restated);
+        problems.putAll(restated);
     }
 
     public synchronized void next(String commandLine) {
@@ -160,7 +187,7 @@ public class Report {
 
     /** Replaces the names of runbooks and docs in the hints by their paths for this user. */
     public synchronized void locate(UnaryOperator<String> pathOf) {
-        problems.replaceAll(problem -> located(problem, pathOf));
+        restate(problem -> located(problem, pathOf));
         if (next.isEmpty()) {
             undecided.ifPresent(refusal -> next(HintRows.decision(located(refusal, pathOf))));
         }
@@ -212,7 +239,7 @@ public class Report {
     }
 
     public synchronized List<Problem> problems() {
-        return List.copyOf(problems);
+        return List.copyOf(problems.keySet());
     }
 
     public synchronized List<Problem> dangers() {
@@ -266,14 +293,17 @@ public class Report {
     }
 
     private void fillProblems(ArrayNode list) {
-        for (Problem problem : problems) {
+        for (Problem problem : problems.keySet()) {
+            Subject subject = subjectOf(problem);
             list.addObject()
                     .put("code", problem.code())
                     .put("severity", problem.severity().name().toLowerCase(Locale.ROOT))
                     .put("resource", emptyAsNull(problem.resource()))
                     .put("summary", problem.summary())
                     .put("hint", emptyAsNull(problem.hint()))
-                    .put("id", emptyAsNull(problem.id()));
+                    .put("id", emptyAsNull(problem.id()))
+.put("cluster", emptyAsNull(subject.cluster))
+.put("etcd", emptyAsNull(subject.etcd));
         }
     }
 

@@ -51,22 +51,21 @@ public final class BackupCheck {
 
     private final BackupReader reader;
     private final Depth depth;
-    private final Optional<Duration> required;
+    private final Duration limit;
     private final Report report;
     private final List<NewestBackup> results = new ArrayList<>();
 
     /**
-     * @param required the age beyond which the check fails; empty for the default
+     * @param limit the age beyond which a backup is too old
      */
     public BackupCheck(
             Connection connection,
             Workplace workplace,
             Depth depth,
-            Optional<Duration> required,
-            Report report) {
+            Duration limit, Report report) {
         this.reader = new BackupReader(connection, workplace);
         this.depth = depth;
-        this.required = required;
+        this.limit = limit;
         this.report = report;
     }
 
@@ -79,11 +78,10 @@ public final class BackupCheck {
     }
 
     /**
-     * @param isRunning whether a node runs a member. A stopped cluster takes no backups, so their
-     *     age fails the check only if the operator has set a limit
-     */
-    public void check(StoreContents contents, String etcd, boolean isRunning) {
-        Optional<BackupStore> store = contents.backupsOf(etcd);
+     * @param isDue whether the cluster should be taking backups, which a stopped one does not
+*/
+public void check(StoreContents contents, String etcd, boolean isDue) {
+Optional<BackupStore> store = contents.backupsOf(etcd);
         Optional<String> name = store.flatMap(each -> each.periodic().stream().findFirst());
         Result result;
         if (contents.spec().unmanaged().contains(etcd)) {
@@ -101,17 +99,16 @@ public final class BackupCheck {
                         contents.address(etcd),
                         result.status,
                         result.found,
-                        maxAge(contents.spec(), etcd));
+                        maxAge(contents.spec(), etcd), isDue);
         results.add(newest);
-        boolean isDue = isRunning || required.isPresent();
-        ageProblem(newest).ifPresent(late -> report.add(isDue ? late.asError() : late));
-    }
+        ageProblem(newest).ifPresent(report::add);
+}
 
     private record Result(Status status, Optional<Found> found) {}
 
     /** A limit below a longer interval of the cluster spec could never be met. */
     private Duration maxAge(ClusterSpec spec, String etcd) {
-        Duration limit = required.orElse(DEFAULT_MAX_AGE);
+        
         Duration interval = spec.backupIntervals().getOrDefault(etcd, DEFAULT_INTERVAL);
         if (interval.compareTo(DEFAULT_INTERVAL) <= 0) {
             return limit;
@@ -161,7 +158,7 @@ public final class BackupCheck {
 
     private Result unusable(Status status, Found listed, String why) {
         String summary = "The latest S3 backup is not restorable: " + why + ".";
-        report.add(problem(ProblemCode.BACKUP_DAMAGED, listed.files().url(), summary).asError());
+        report.add(problem(ProblemCode.BACKUP_DAMAGED, listed.files().url(), summary));
         return new Result(status, Optional.of(listed));
     }
 
@@ -173,7 +170,7 @@ public final class BackupCheck {
 
     private Optional<Problem> ageProblem(NewestBackup newest) {
         String of = newest.etcd() + " of " + newest.cluster();
-        if (newest.status() == Status.MISSING) {
+        if (newest.status() == Status.MISSING && newest.isDue()) {
             return Optional.of(
                     problem(
                             ProblemCode.NO_BACKUP,
@@ -194,6 +191,6 @@ public final class BackupCheck {
     }
 
     private static Problem problem(ProblemCode code, String resource, String summary) {
-        return Problem.warning(code, resource, summary, ProblemCode.STALE_BACKUP.remedy());
+        return Problem.error(code, resource, summary, ProblemCode.STALE_BACKUP.remedy());
     }
 }

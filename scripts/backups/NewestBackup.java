@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param store the URL of the backup store
  * @param found empty if there is none, or the store was not read
  * @param maxAge the limit that applies to this etcd cluster
+ * @param isDue whether etcd-manager should be taking backups. If not, their age is no problem
  */
 public record NewestBackup(
         String cluster,
@@ -23,7 +24,7 @@ public record NewestBackup(
         String store,
         Status status,
         Optional<Found> found,
-        Duration maxAge) {
+        Duration maxAge, boolean isDue) {
 
     public enum Status implements Worded {
         COMPLETE,
@@ -66,11 +67,11 @@ public record NewestBackup(
     }
 
     boolean isOld() {
-        return found.filter(backup -> backup.age.compareTo(maxAge) > 0).isPresent();
+        return isDue && found.filter(backup -> backup.age.compareTo(maxAge) > 0).isPresent();
     }
 
     boolean isFresh() {
-        return status == Status.COMPLETE && !isOld();
+        return status == Status.MISSING ? !isDue : status == Status.COMPLETE && !isOld();
     }
 
     public Optional<Long> keys() {

@@ -4,22 +4,27 @@ import account.Snapshot;
 
 import cluster.Clusters;
 import cluster.EtcdCluster;
+import cluster.Facts;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
+import cluster.VolumeUse;
 
+import command.ClusterState;
 import command.Context;
 
-import inventory.Copies;
 import inventory.RemovedEtcds;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTool;
 
+import store.BackupStore;
 import store.StoreContents;
 
 import tags.EtcdTag;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,38 +36,44 @@ import java.util.function.Predicate;
  * One kops cluster: the etcd clusters that need a recent snapshot set, and their current members.
  */
 public final class CheckedCluster {
-    private final Context.Scope scope;
+    /** A node needs minutes to boot, and etcd-manager takes a backup every 15 minutes. */
+private static final Duration FIRST_BACKUP = Duration.ofMinutes(30);
+
+private final Context.Scope scope;
     private final String name;
     private final Clusters index;
-    private final List<SnapshotSet> ours;
-    private final List<SnapshotSet> sets;
-    private final boolean isLost;
-    private final Optional<StoreContents> store;
-    private final boolean isAfterDrill;
-    private final List<EtcdCluster> etcds;
-    private final Set<String> removed;
+    private final List<Snapshot> snapshots;
+private final List<SnapshotSet> sets;
+private final boolean isLost;
+private final Optional<StoreContents> store;
+private final boolean hasOnlyCopies;
+private final boolean isUnhealthy;
+private final List<EtcdCluster> etcds;
+private final Set<String> removed;
 
-    public CheckedCluster(
-            Context.Scope scope, Survey survey, String name, Optional<StoreContents> store) {
-        this.scope = scope;
-        this.name = name;
-        index = store.map(contents -> contents.addTo(survey.index())).orElse(survey.index());
-        ours = survey.sets().getOrDefault(name, List.of());
-        isLost = survey.lost().contains(name);
-        this.store = store;
-        isAfterDrill = hasVolumes() && Copies.isAfterDrill(index.facts(), name, snapshots());
-        // The volumes that a drill has left in a backup region say nothing about the cluster.
-        etcds = isAfterDrill ? List.of() : judgeVolumes();
-        sets = SnapshotSets.merged(ours, runs(survey));
-        removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
-    }
+/** @param statuses of its volumes; empty if they were not checked */
+public CheckedCluster(Context.Scope scope, Survey survey, String name, List<EtcdCluster> statuses) {
+this.scope = scope;
+this.name = name;
+Optional<ClusterState> state = Optional.ofNullable(survey.selected().get(name));
+index = state.map(ClusterState::index).orElse(survey.index());
+store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
+snapshots = survey.snapshots(name);
+isLost = survey.lost().contains(name);
+hasOnlyCopies = survey.hasOnlyCopies(name);
+isUnhealthy = hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
+// An etcd cluster without any volume may have been given up intentionally, except for main.
+etcds = statuses.stream().filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main")).toList();
+sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
+removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
+}
 
-    /**
+/**
      * In a backup region, the snapshots of a drill's volumes must not stand in for the copies.
      * Other tools may keep the last snapshots of a removed etcd cluster for ever.
      */
     private List<SnapshotSet> runs(Survey survey) {
-        if (Copies.isAfterDrill(index.facts(), name, snapshots())) {
+        if (hasOnlyCopies) {
             return List.of();
         }
         return survey.runs().getOrDefault(name, List.of()).stream()
@@ -72,13 +83,6 @@ public final class CheckedCluster {
                         EtcdTag.REQUIRED_ETCDS.contains(run.etcd())
                                 || hasVolumesOf(run.etcd())
                                 || run.newestStartAt().orElseThrow().isAfter(survey.since()))
-                .toList();
-    }
-
-    /** An etcd cluster without any volume may have been given up intentionally, except for main. */
-    private List<EtcdCluster> judgeVolumes() {
-        return QuorumJudgement.judge(index, name, scope.generation(), scope.etcds()).stream()
-                .filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main"))
                 .toList();
     }
 
@@ -96,7 +100,11 @@ public final class CheckedCluster {
         return etcds;
     }
 
-    /** The etcd clusters that were removed intentionally. */
+    Optional<EtcdCluster> etcd(String etcd) {
+return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
+}
+
+/** The etcd clusters that were removed intentionally. */
     Set<String> removed() {
         return removed;
     }
@@ -116,38 +124,45 @@ public final class CheckedCluster {
 
     /** Whether the etcd cluster has any volume, even a mis-tagged one. */
     boolean hasVolumesOf(String etcd) {
-        return etcds.stream()
-                .anyMatch(each -> each.etcd().equals(etcd) && !each.claims().isEmpty());
-    }
+return etcd(etcd).filter(each -> !each.claims().isEmpty()).isPresent();
+}
 
-    /** Whether a node runs one of its members, so that etcd-manager should be taking backups. */
-    boolean isRunning(String etcd) {
-        return etcds.stream()
-                .anyMatch(
-                        each -> each.etcd().equals(etcd) && !each.running(index.facts()).isEmpty());
-    }
+/**
+* Whether etcd-manager should have taken a recent backup. The nodes decide that, because one that cannot attach its volume takes none. Only an added etcd cluster has to wait for a rolling update.
+*/
+boolean isBackupDue(String etcd) {
+Facts facts = index.facts();
+boolean isAdded = !EtcdTag.REQUIRED_ETCDS.contains(etcd)
+&& etcd(etcd).filter(each -> VolumeUse.mayBeUnformed(facts, each)).isPresent();
+boolean hasBackup = store.flatMap(all -> all.backupsOf(etcd)).flatMap(BackupStore::newest).isPresent();
+Instant lately = facts.readAt().minus(FIRST_BACKUP);
+return (!isAdded || hasBackup)
+&& facts.runningNodes(name).stream().anyMatch(node -> !node.wasStartedAfter(lately));
+}
 
-    /** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
-    boolean mayBeEmpty(String etcd) {
-        return etcds.stream()
-                .anyMatch(e -> e.etcd().equals(etcd) && e.anew() == EtcdCluster.Anew.UNTOLD);
-    }
+/** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
+boolean mayBeEmpty(String etcd) {
+return etcd(etcd).filter(each -> each.anew() == EtcdCluster.Anew.UNTOLD).isPresent();
+}
 
-    boolean isUnhealthy() {
-        return etcds.stream()
-                .anyMatch(e -> !e.membersExpected().isEmpty() && e.verdict() != Verdict.HEALTHY);
-    }
+/** Whether it has volumes, and they fail the check. */
+boolean isUnhealthy() {
+return isUnhealthy;
+}
 
-    /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
+/** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
     boolean needsSetsWithoutVolumes() {
         boolean isNamed = scope.cluster().isPresent();
-        return isNamed || isLost || isAfterDrill;
+        return isNamed || isLost || hasOnlyCopies && hasVolumes();
     }
 
     /** By etcd cluster, main first. The list is empty if only snapshot sets remain of it. */
     Map<String, List<String>> members() {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
-        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+        if (scope.etcds().isEmpty()) {
+members.put("main", List.of());
+}
+etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());
@@ -164,9 +179,6 @@ public final class CheckedCluster {
 
     /** Those of our own sets. */
     List<Snapshot> snapshots() {
-        return ours.stream()
-                .flatMap(set -> set.parts().stream())
-                .map(SnapshotSet.Part::snapshot)
-                .toList();
+        return snapshots;
     }
 }

@@ -8,7 +8,6 @@ import image.Inspection;
 
 import inventory.Freshness;
 
-import report.Problem;
 
 import scripts.backups.VolumeDangers;
 
@@ -18,7 +17,6 @@ import sets.SnapshotSet;
 import sets.SnapshotTool;
 import sets.VanishedCluster;
 
-import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -79,13 +77,13 @@ public final class FreshnessCheck {
             boolean isExpected =
                     cluster.needsSetsWithoutVolumes() || hasVanished(cluster, etcd, survey);
             if (!members.isEmpty() || isExpected) {
-                checked.add(latest(survey, cluster, etcd, members));
+                ops.report().about(cluster.name(), etcd, () -> checked.add(latest(survey, cluster, etcd, members)));
             } else if (!sets.isEmpty()) {
                 missing.noteSkipped(etcd);
             }
         }
         results.addAll(checked);
-        checked.forEach(result -> report(result, survey.since()));
+        
         advise(survey, cluster, checked);
         return checked;
     }
@@ -108,12 +106,14 @@ public final class FreshnessCheck {
         Freshness ours = among.apply(ofSnapshotAll, set -> SetProof.UNREAD);
         List<SnapshotSet> candidates = others.candidates(all, ours);
         // Before any data is read, because the missing tags are why that may be denied.
-        candidates.stream().findFirst().ifPresent(set -> others.warnIfUntagged(set, cluster));
-        Freshness result = among.apply(candidates, inspection::proof);
-        if (result.stale().isEmpty() && !SnapshotTool.isOurs(result.counts().orElseThrow())) {
-            others.warnOfOurFailures(ours, survey.since());
-        }
-        return result;
+        candidates.stream().findFirst().ifPresent(set -> others.checkTags(set, cluster, ours));
+        Freshness found = among.apply(candidates, inspection::proof);
+Freshness result = cluster.etcd(etcd).map(current -> found.allowingForNew(current, survey.since())).orElse(found);
+if (result.stale().isEmpty() && result.counts().filter(set -> !SnapshotTool.isOurs(set)).isPresent()) {
+others.warnOfOurFailures(ours, survey.since());
+}
+report(result, survey.since());
+return result;
     }
 
     /** Whether an etcd cluster has just lost all its volumes, while the others still have some. */
@@ -155,9 +155,9 @@ public final class FreshnessCheck {
                     cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
             if (isStale && hasOnlySets || hasVanished(cluster, result.etcd(), survey)) {
                 withoutVolumes.add(result);
-            } else if (isStale && areKeysUsable) {
-                adviseNewSet(cluster, result);
-            }
+            } else if ((isStale || result.isDue()) && areKeysUsable && mayGetRestorableSet(cluster, result.etcd())) {
+needNewSet.add(cluster.name());
+}
         }
         if (!withoutVolumes.isEmpty()) {
             missing.adviseOn(withoutVolumes);
@@ -165,34 +165,17 @@ public final class FreshnessCheck {
 
         VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
         for (EtcdCluster etcd : cluster.etcds()) {
-            Optional<Freshness> result =
-                    checked.stream().filter(of -> of.etcd().equals(etcd.etcd())).findFirst();
-            if (result.flatMap(Freshness::stale).isPresent()) {
-                missing.warnOfMembers(etcd);
-            }
-            dangers.checkFailedSnapshots(
-                    etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
-            result.ifPresent(sets -> dangers.checkForReset(etcd, sets));
-        }
-    }
+ops.report().about(cluster.name(), etcd.etcd(), () -> checkDangers(dangers, cluster, etcd, checked));
+}
+}
 
-    private void adviseNewSet(CheckedCluster cluster, Freshness of) {
-        boolean mayBeEmpty = cluster.mayBeEmpty(of.etcd());
-        if (mayBeEmpty) {
-            warnOfEmptyVolumes(of);
-        }
-        if (!mayBeEmpty || cluster.store().isPresent()) {
-            needNewSet.add(cluster.name());
-        }
-    }
+private static void checkDangers(VolumeDangers dangers, CheckedCluster cluster, EtcdCluster etcd, List<Freshness> checked) {
+dangers.checkFailedSnapshots(etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
+checked.stream().filter(sets -> sets.etcd().equals(etcd.etcd())).forEach(sets -> dangers.checkForReset(etcd, sets));
+}
 
-    private void warnOfEmptyVolumes(Freshness of) {
-        String summary =
-                ("%s of %s: its volumes were created empty. A new snapshot set is restorable only"
-                                + " if snapshot-all finds an S3 backup that was taken from them")
-                        .formatted(of.etcd(), of.cluster());
-        String hint =
-                "once etcd is up and has taken a backup, run snapshot-all with --state-store. Without one, see what verify-quorum-volumes advises";
-        ops.report().add(Problem.warning(ProblemCode.MADE_ANEW, of.etcd(), summary, hint));
-    }
+/** Of volumes that may be empty, only if snapshot-all finds an S3 backup taken from them. */
+private static boolean mayGetRestorableSet(CheckedCluster cluster, String etcd) {
+return !cluster.mayBeEmpty(etcd) || cluster.store().isPresent();
+}
 }

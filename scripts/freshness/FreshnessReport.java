@@ -4,10 +4,10 @@ import cluster.CommandWords;
 
 import command.Context;
 import command.OutputFile;
+import command.VolumeCheck;
 
 import inventory.Freshness;
 
-import output.CheckResult;
 import output.EtcdReport;
 import output.Launcher;
 
@@ -29,16 +29,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Concludes the check, and writes its counts, advice and metrics. */
-public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
+/**
+ * Concludes the check, and writes its counts, advice and metrics.
+ *
+ * @param ofVolumes the problems that have the same outcome as in verify-quorum-volumes
+ */
+public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets, Set<Problem> ofVolumes) {
     /** With these, a quorum can still be restored. Every other error makes the check stale. */
-    private static final ReportCode[] DEGRADING = {
-        Reason.Code.SKEWED_SET,
-        Reason.Code.DUPLICATE_MEMBER,
-        ProblemCode.MEMBER_DAMAGED,
+private static final ReportCode[] DEGRADING = {
+Reason.Code.SKEWED_SET,
+Reason.Code.DUPLICATE_MEMBER,
+ProblemCode.MEMBER_DAMAGED,
         ProblemCode.MEMBERS_MIXED,
         ProblemCode.NO_FILE_SYSTEM,
         ProblemCode.ALARM_ACTIVE,
@@ -63,15 +66,21 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
         if (sets.results().isEmpty() && report.failure().isEmpty()) {
             report.add(Problem.error(ProblemCode.NO_SET, "", ProblemCode.NO_SET.sentence()));
         }
-        adviseNewSet();
-        adviseOnBackups();
-        return report.check()
-                .conclude(
-                        Outcome.FRESH,
-                        error -> error.is(DEGRADING) ? Outcome.DEGRADED : Outcome.STALE);
-    }
+        adviseOnVolumes();
+adviseNewSet();
+adviseOnBackups();
+        Outcome worst = VolumeCheck.worst(report.status().all());
+return report.check().conclude(worst == Outcome.HEALTHY ? Outcome.FRESH : worst, this::outcomeOf);
+}
 
-    private void addSets() {
+private Outcome outcomeOf(Problem error) {
+if (ofVolumes.contains(error)) {
+return error.is(ProblemCode.NEWEST_SET) ? Outcome.AT_RISK : Outcome.DEGRADED;
+}
+return error.is(DEGRADING) ? Outcome.DEGRADED : Outcome.STALE;
+}
+
+private void addSets() {
         EtcdReport report = ops.report();
         List<Freshness> results = sets.results();
         List<SnapshotSet> all = results.stream().flatMap(result -> result.all().stream()).toList();
@@ -90,7 +99,15 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
         return Stream.concat(result.counts().stream(), skipped);
     }
 
-    private void adviseNewSet() {
+    /** verify-quorum-volumes has the steps. */
+private void adviseOnVolumes() {
+EtcdReport report = ops.report();
+report.problems().stream().filter(problem -> problem.isError() && ofVolumes.contains(problem))
+.filter(problem -> problem.is(ProblemCode.NEWEST_SET))
+.forEach(error -> report.next(ops.commands().verify(report.subjectOf(error).cluster())));
+}
+
+private void adviseNewSet() {
         List<String> stale = List.copyOf(sets.needNewSet());
         if (!stale.isEmpty()) {
             List<String> named = stale.size() == 1 ? List.of("--cluster", stale.get(0)) : List.of();
@@ -114,14 +131,8 @@ public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets) {
      */
     public void writeMetrics(Path file, List<NewestBackup> backups, Set<SnapshotSet> failed) {
         EtcdReport report = ops.report();
-        long dangers = report.problems().stream().filter(CheckResult::isAlarming).count();
-        Set<String> reset =
-                report.check().failures().stream()
-                        .filter(failure -> failure.problem().is(ProblemCode.CLUSTER_RESET))
-                        .map(CheckResult.Failure::cluster)
-                        .collect(Collectors.toSet());
         SetMetrics.Run run =
-                new SetMetrics.Run(ops.scope().cluster(), survey.now(), dangers, reset, failed);
+                new SetMetrics.Run(ops.scope().cluster(), survey.now(), report, failed);
         String region = ops.session().connection().region();
         String text = SetMetrics.of(region, sets.results(), backups, run);
         try {

@@ -22,11 +22,11 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /** Shows the results as JSON and as tables. After a failure, it shows those that were reached. */
-public record FreshnessView(Context ops, FreshnessCheck sets, StateStoreCheck stores) {
+public record FreshnessView(Context ops, FreshnessCheck sets, StateStoreCheck stores, boolean hasStore) {
     public void fill(ObjectNode json) {
         ArrayNode list = json.putArray("freshness");
         sets.results().forEach(result -> fill(list.addObject(), result));
-        if (stores.hasReadAny()) {
+        if (hasStore) {
             backups().fill(json.putArray("s3_backups"));
         }
     }

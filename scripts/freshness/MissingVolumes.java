@@ -2,9 +2,6 @@ package scripts.freshness;
 
 import account.Snapshot;
 
-import cluster.CommandWords;
-import cluster.EtcdCluster;
-import cluster.Facts;
 
 import command.Context;
 
@@ -12,19 +9,17 @@ import inventory.Copies;
 import inventory.Freshness;
 
 import report.Problem;
-import report.Problem.Severity;
 
 import sets.VanishedCluster;
 
 import tags.EtcdTag;
 import tags.ProblemCode;
-import tags.Reason;
 
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports what to do if a cluster, an etcd cluster or a member has no volumes, so that snapshot-all
+ * Reports what to do if a cluster or an etcd cluster has no volumes, so that snapshot-all
  * cannot help.
  */
 record MissingVolumes(Context ops, CheckedCluster cluster) {
@@ -71,8 +66,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
     }
 
     private boolean hasNodes() {
-        Facts facts = ops.session().queries().withNodes(cluster.index().facts());
-        return !facts.nodes(cluster.name()).isEmpty();
+        return !cluster.index().facts().nodes(cluster.name()).isEmpty();
     }
 
     /**
@@ -82,12 +76,10 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
     private void adviseNewCopy(Snapshot copy) {
         String here = ops.session().connection().region();
         String[] words = {"copy-snapshots", "--cluster", cluster.name(), "--to-region", here};
-        for (Snapshot withAllTags : ops.session().queries().snapshots(List.of(copy.id()))) {
-            Copies.sourceRegion(withAllTags)
-                    .map(source -> ops.commands().inRegion(source, Optional.empty(), words))
-                    .ifPresent(ops.report()::next);
-        }
-    }
+        Copies.sourceRegion(copy)
+.map(source -> ops.commands().inRegion(source, Optional.empty(), words))
+.ifPresent(ops.report()::next);
+}
 
     private void adviseOnEtcd(Freshness gone) {
         String name = cluster.name();
@@ -115,35 +107,5 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
                         + command.orElse(VanishedCluster.WAIT);
         ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
         command.ifPresent(ops.report()::next);
-    }
-
-    /**
-     * New snapshot sets are incomplete while a member has no volume. kops update creates one, which
-     * does harm without a quorum.
-     */
-    void warnOfMembers(EtcdCluster etcd) {
-        List<String> missing =
-                etcd.members().stream()
-                        .filter(member -> member.claims().isEmpty())
-                        .map(member -> CommandWords.quoted(member.name()))
-                        .toList();
-        if (missing.isEmpty()) {
-            return;
-        }
-        String who = String.join(" and ", missing);
-        String what =
-                "%s of %s: new snapshot sets are incomplete, because there is no volume for %s"
-                        .formatted(etcd.etcd(), etcd.cluster(), who);
-        boolean hasQuorum = etcd.running(cluster.index().facts()).size() >= etcd.quorum();
-        String verify = ops.commands().of("verify-quorum-volumes", "--cluster", etcd.cluster());
-        String hint =
-                hasQuorum
-                        ? "if you removed "
-                                + who
-                                + " intentionally, update the cluster spec; kops update cluster then rewrites the member list"
-                        : "do not run kops update or kops reconcile until quorum is restored. Start with: "
-                                + verify;
-        String code = Reason.Code.NO_VOLUME.word();
-        ops.report().add(new Problem(code, Severity.WARNING, etcd.etcd(), what, hint));
     }
 }

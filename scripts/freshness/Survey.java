@@ -8,6 +8,8 @@ import cluster.Clusters;
 import cluster.Facts;
 import cluster.LeftBehind;
 
+import command.ClusterState;
+import command.ClusterStateLoader.ContentReader;
 import command.Context;
 
 import inventory.Copies;
@@ -22,6 +24,7 @@ import tags.OwnTags;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +32,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The region's volumes, nodes and snapshot sets at the start of a run.
  *
- * @param selected the named cluster, otherwise every cluster that is here or has just vanished
+ * @param selected the named cluster, otherwise every cluster that is here or has just vanished, each with its state store
  * @param sets ours, by cluster, newest first
  * @param runs the same for other tools, only of selected clusters
  * @param unusableKeys the state of each KMS key with which no volume can be created
@@ -44,8 +46,7 @@ import java.util.stream.Stream;
  * @param since an older snapshot exceeds --max-age
  */
 public record Survey(
-        List<String> selected,
-        Clusters index,
+        Map<String, ClusterState> selected, Clusters index,
         Map<String, List<SnapshotSet>> sets,
         Map<String, List<SnapshotSet>> runs,
         Map<String, String> unusableKeys,
@@ -54,54 +55,52 @@ public record Survey(
         Instant since,
         Instant now) {
     /** Refuses a named cluster of which the region has no trace. */
-    public static Survey read(Context ops, Duration maxAge) {
-        Optional<String> named = ops.scope().cluster();
-        Facts seen = ops.session().queries().volumesAndNodes();
-        List<Snapshot> found = new ArrayList<>(ops.session().queries().snapshotsOfEtcd(seen));
-        Facts all = seen.withSnapshots(ours(found, named));
-        LeftBehind.warnings(all, ops.scope().clusters(seen)).forEach(ops.report()::add);
-        found.removeAll(Set.copyOf(LeftBehind.in(all)));
-        List<Snapshot> snapshots = ours(found, named);
-        Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
-        Clusters index = new Clusters(seen.withSnapshots(snapshots));
-        Clusters withOthers =
-                found.size() == snapshots.size() ? index : new Clusters(seen.withSnapshots(found));
-        Instant now = ops.now();
-        Instant since = now.minus(maxAge);
-        Set<String> names = new TreeSet<>(ops.scope().clusters(seen));
-        Set<String> lost = new TreeSet<>();
-        if (named.isEmpty()) {
-            lost.addAll(withOthers.withOnlyNodes());
-            names.addAll(lost);
-            for (VanishedCluster gone : vanished(withOthers, sets, names, since)) {
-                ops.report().add(gone.problem(ops.commands().awsOptions()));
-                lost.add(gone.name());
-                names.add(gone.name());
-            }
-        }
-        Map<String, List<SnapshotSet>> runs = new HashMap<>();
-        names.forEach(name -> runs.put(name, OtherToolRuns.of(name, withOthers)));
-        List<Snapshot> ofRuns =
-                runs.values().stream()
-                        .flatMap(List::stream)
-                        .flatMap(run -> run.snapshots().stream())
-                        .toList();
-        List<String> selected = List.copyOf(names);
-        List<Snapshot> ofNamed = named.isPresent() ? snapshots : List.of();
-        boolean expectsVolumes = Copies.newestIfCopy(ofNamed).isEmpty();
-        ops.names().clusters(seen, selected, expectsVolumes);
-        List<Snapshot> checked = Stream.concat(snapshots.stream(), ofRuns.stream()).toList();
-        named.ifPresent(name -> ops.names().mustHaveTrace(seen.withSnapshots(checked), name));
-        ops.loader().checkClock(checked, now);
+    public static Survey read(Context ops, Duration maxAge, String stateStore) {
+Optional<String> named = ops.scope().cluster();
+Facts all = ops.session().queries().wholeRegion();
+Clusters index = new Clusters(LeftBehind.without(all));
+List<Snapshot> snapshots = ours(index.facts().snapshots().values(), named);
+Map<String, List<SnapshotSet>> sets = SnapshotSets.byCluster(snapshots);
+Instant now = ops.now();
+Instant since = now.minus(maxAge);
 
-        List<String> keys = new ArrayList<>(checked.stream().map(Snapshot::kmsKey).toList());
-        selected.forEach(name -> index.volumes(name).forEach(volume -> keys.add(volume.kmsKey())));
-        KeyStates states = new KeyStates(ops.session().connection());
-        Map<String, String> unusable = states.unusable(keys);
-        return new Survey(selected, index, sets, runs, unusable, states.untold(), lost, since, now);
-    }
+Set<String> names = new TreeSet<>(ops.scope().clusters(all));
+Set<String> lost = new TreeSet<>();
+if (named.isEmpty()) {
+for (VanishedCluster gone : vanished(index, sets, names, since)) {
+ops.report().add(gone.problem(ops.commands().awsOptions()));
+names.add(gone.name());
+}
+names.stream().filter(name -> !index.names().contains(name)).forEach(lost::add);
+}
+List<String> selected = List.copyOf(names);
+boolean expectsVolumes = named.isEmpty() || Copies.newestIfCopy(snapshots).isEmpty();
+ops.names().clusters(all, selected, expectsVolumes);
+named.ifPresent(name -> ops.names().mustHaveTrace(all, name));
 
-    private static List<Snapshot> ours(List<Snapshot> all, Optional<String> cluster) {
+Map<String, List<SnapshotSet>> runs = new HashMap<>();
+List<Snapshot> checked = new ArrayList<>(snapshots);
+for (String name : names) {
+runs.put(name, OtherToolRuns.of(name, index));
+runs.get(name).forEach(run -> checked.addAll(run.snapshots()));
+}
+ops.loader().checkClock(checked, now);
+
+Map<String, ClusterState> states = new TreeMap<>();
+Map<String, String> unusable = new HashMap<>();
+Set<String> keys = new TreeSet<>(checked.stream().map(Snapshot::kmsKey).toList());
+for (ClusterState state : ops.loader().complete(all, selected, stateStore, ContentReader.NONE)) {
+states.put(state.cluster(), state);
+// The keys of its volumes have been read with them.
+unusable.putAll(state.facts().troubles());
+index.volumes(state.cluster()).forEach(volume -> keys.remove(volume.kmsKey()));
+}
+KeyStates kms = new KeyStates(ops.session().connection());
+unusable.putAll(kms.unusable(keys));
+return new Survey(states, index, sets, runs, unusable, kms.untold(), lost, since, now);
+}
+
+private static List<Snapshot> ours(Collection<Snapshot> all, Optional<String> cluster) {
         return all.stream()
                 .filter(each -> each.tags().containsKey(OwnTags.SET))
                 .filter(each -> cluster.isEmpty() || cluster.equals(each.record().cluster()))
@@ -124,9 +123,19 @@ public record Survey(
         return VanishedCluster.find(sets, present, since);
     }
 
-    /** The selected clusters, and those of which only older snapshot sets or copies remain. */
+    /** Our own snapshots of the cluster. */
+List<Snapshot> snapshots(String cluster) {
+return sets.getOrDefault(cluster, List.of()).stream().flatMap(set -> set.snapshots().stream()).toList();
+}
+
+/** Whether the cluster runs elsewhere. Any volumes here are what a drill has left. */
+public boolean hasOnlyCopies(String cluster) {
+return Copies.isAfterDrill(index.facts(), cluster, snapshots(cluster));
+}
+
+/** The selected clusters, and those of which only older snapshot sets or copies remain. */
     public Set<String> clusters() {
-        Set<String> names = new TreeSet<>(selected);
+        Set<String> names = new TreeSet<>(selected.keySet());
         names.addAll(sets.keySet());
         return names;
     }

@@ -1,12 +1,19 @@
 package scripts.metrics;
 
+import tags.ProblemCode;
+import output.CheckResult;
+import report.Problem;
+import report.Report;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import image.ClusterIdentity;
 import inventory.Freshness;
 import scripts.backups.NewestBackup;
@@ -32,11 +39,10 @@ public final class SetMetrics {
 
     /**
      * @param cluster empty if all were checked. With it, node_exporter accepts one file per cluster
-     * @param dangers how many problems fail the check or endanger a recovery
-     * @param reset   the clusters that may have been emptied
+     * @param report  with the problems that the check has found
      * @param failed  the snapshot sets that have failed the restore test
      */
-    public record Run(Optional<String> cluster, Instant at, long dangers, Set<String> reset, Set<SnapshotSet> failed) {}
+    public record Run(Optional<String> cluster, Instant at, Report report, Set<SnapshotSet> failed) {}
 
     public static String of(String region, List<Freshness> all, List<NewestBackup> backups, Run run) {
         SetMetrics metrics = new SetMetrics(region, all);
@@ -59,11 +65,17 @@ public final class SetMetrics {
                     metrics.sample("sets", metrics.labels(of) + ",verdict=\"" + verdict + "\"", count));
         }
         metrics.ofBackups(backups.stream().filter(NewestBackup::isChecked).toList());
+        List<Problem> dangers = run.report().problems().stream().filter(CheckResult::isAlarming).toList();
+        List<String> reset = dangers.stream().filter(problem -> problem.is(ProblemCode.CLUSTER_RESET))
+                .map(problem -> run.report().subjectOf(problem).cluster()).toList();
         metrics.gauge("cluster_reset", "1 if the cluster may have been emptied", all.stream().map(Freshness::cluster).distinct().toList(),
-                cluster -> metrics.labels(cluster, ClusterIdentity.ETCD), cluster -> run.reset().contains(cluster) ? 1 : 0);
+                cluster -> metrics.labels(cluster, ClusterIdentity.ETCD), cluster -> reset.contains(cluster) ? 1 : 0);
+        Map<String, Long> counts = dangers.stream().collect(
+                Collectors.groupingBy(problem -> metrics.labels(problem, run.report()), TreeMap::new, Collectors.counting()));
+        metrics.gauge("problems", "Number of errors, and of warnings that are precautions", counts.keySet(), labels -> labels, counts::get);
         String ofRun = "region=\"" + escaped(region) + "\"" + run.cluster().map(name -> ",cluster=\"" + escaped(name) + "\"").orElse("");
         metrics.head("recovery_dangers", "Number of problems that fail the check or endanger a recovery");
-        metrics.sample("recovery_dangers", ofRun, run.dangers());
+        metrics.sample("recovery_dangers", ofRun, dangers.size());
         metrics.head("verify_timestamp_seconds", "Time when the snapshot sets were last checked");
         metrics.sample("verify_timestamp_seconds", ofRun, run.at().getEpochSecond());
         metrics.lines.add("# EOF");
@@ -80,7 +92,7 @@ public final class SetMetrics {
         gauge("newest_s3_backup_timestamp_seconds", "Time of etcd-manager's latest S3 backup", backups, labels,
                 backup -> backup.found().map(NewestBackup.Found::at).orElse(Instant.EPOCH).getEpochSecond());
         gauge("newest_s3_backup_max_age_seconds", "Age beyond which the latest S3 backup is too old", backups, labels,
-                backup -> backup.maxAge().toSeconds());
+                backup -> backup.isDue() ? backup.maxAge().toSeconds() : "+Inf");
         gauge("newest_s3_backup_size_bytes", "Compressed size of the latest S3 backup", backups, labels,
                 backup -> backup.found().map(found -> found.files().bytes()).orElse(0L));
         gauge("newest_s3_backup_complete", "1 if the latest S3 backup has both files, and is neither archived nor damaged", backups,
@@ -90,7 +102,7 @@ public final class SetMetrics {
     }
 
     /** Writes nothing without samples. */
-    private <T> void gauge(String name, String help, Collection<T> samples, Function<T, String> labels, Function<T, Number> value) {
+    private <T> void gauge(String name, String help, Collection<T> samples, Function<T, String> labels, Function<T, Object> value) {
         if (!samples.isEmpty()) {
             head(name, help);
             samples.forEach(of -> sample(name, labels.apply(of), value.apply(of)));
@@ -102,8 +114,14 @@ public final class SetMetrics {
         lines.add("# HELP " + OURS + name + " " + help + ".");
     }
 
-    private void sample(String name, String labels, Number value) {
+    private void sample(String name, String labels, Object value) {
         lines.add(OURS + name + "{" + labels + "} " + value);
+    }
+
+    private String labels(Problem problem, Report report) {
+        return "region=\"%s\",cluster=\"%s\",code=\"%s\",severity=\"%s\"".formatted(escaped(region),
+                escaped(report.subjectOf(problem).cluster()), escaped(problem.id().isEmpty() ? problem.code() : problem.id()),
+                problem.isError() ? "error" : "warning");
     }
 
     private String labels(Freshness of) {

@@ -30,11 +30,9 @@ import steps.RecoverySteps;
 
 import store.BackupFindings;
 import store.BackupStore;
-import store.ControlFiles;
 import store.StoreContents;
 
 import tags.ProblemCode;
-import tags.Reason;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,52 +42,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The checks of one cluster. Each adds its findings to the report. */
+/** What verify-quorum-volumes says about one cluster, once its volumes are checked. */
 public final class ClusterCheck {
     private final Context ops;
     private final EtcdReport report;
-    private final ClusterState state;
+    
     private final String cluster;
     private final Facts facts;
     private final StoreContents store;
 
-    public ClusterCheck(Context ops, ClusterState state) {
-        this.ops = ops;
-        this.state = state;
-        report = ops.report();
-        cluster = state.cluster();
-        facts = state.facts();
-        Set<String> selected = ops.scope().etcds();
-        store = selected.isEmpty() ? state.store() : state.store().only(selected);
-    }
+    public ClusterCheck(Context ops, ClusterState state, StoreContents store) {
+this.ops = ops;
+this.store = store;
+report = ops.report();
+cluster = state.cluster();
+facts = state.facts();
+}
 
-    /** Returns the status of each selected etcd cluster. */
-    public List<EtcdCluster> checkVolumes() {
-        store.problems().forEach(report::add);
-        List<EtcdCluster> etcds = ops.loader().judge(state.index(), cluster);
-        // A start of these volumes would lose the writes that the warning names.
-        report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger());
-        report.raiseToErrors(problem -> isOfUnfitMember(problem, etcds));
-        return etcds;
-    }
-
-    /** A member that still runs is counted, but would not start again from this data. */
-    private static boolean isOfUnfitMember(Problem problem, List<EtcdCluster> etcds) {
-        return problem.is(Reason.Code.DATA_UNFIT)
-                && etcds.stream()
-                        .flatMap(etcd -> etcd.volumes().stream())
-                        .anyMatch(volume -> volume.id().equals(problem.resource()));
-    }
-
-    /** Checks etcd-manager's backup stores, and reads the lifecycle rules of their buckets. */
-    public void checkBackupStores(List<EtcdCluster> etcds) {
-        ControlFiles.check(ops.session().connection(), store, ops.now(), Set.of())
-                .forEach(report::add);
-        Map<String, EtcdCluster> byName =
+/** Says which S3 backups there are. */
+public void describeBackups(List<EtcdCluster> etcds) {
+Map<String, EtcdCluster> byName =
                 etcds.stream().collect(Collectors.toMap(EtcdCluster::etcd, etcd -> etcd));
         for (BackupStore backups : store.backups()) {
             report.recovery().backups(cluster, backups.etcd(), backups.newestAt());
-            report.add(BackupFindings.backups(backups, ops.now()));
+            report.about(cluster, backups.etcd(), () -> report.add(BackupFindings.backups(backups, ops.now())));
             EtcdCluster etcd = byName.get(backups.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
                 reportLatestCopy(etcd, backups);

@@ -5,6 +5,7 @@ import cluster.Facts;
 
 import command.ClusterState;
 import command.Context;
+import command.VolumeCheck;
 
 import image.Inspection;
 
@@ -47,12 +48,12 @@ public record HealthWait(Context ops, String stateStore, Inspection inspection) 
         Inspection reader = inspection.reportingTo(scratch.report());
         for (ClusterState state :
                 scratch.loader().loadFleet(seen, clusters, stateStore, reader::withContents)) {
-            ClusterCheck check = new ClusterCheck(scratch, state);
+            VolumeCheck check = new VolumeCheck(scratch, state);
             List<EtcdCluster> etcds = check.checkVolumes();
-            if (QuorumSummary.worst(etcds) != Outcome.HEALTHY) {
+            if (VolumeCheck.worst(etcds) != Outcome.HEALTHY) {
                 return false;
             }
-            check.checkBackupStores(etcds);
+            check.checkControlFiles(etcds);
         }
         return !clusters.isEmpty()
                 && scratch.report().problems().stream()

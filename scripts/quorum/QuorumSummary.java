@@ -6,15 +6,14 @@ import cluster.Plural;
 import cluster.Verdict;
 
 import command.ClusterState;
+import command.VolumeCheck;
 
 import output.EtcdReport;
-import output.StatusSection;
 
 import report.Outcome;
 
 import tags.ProblemCode;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,15 +86,7 @@ public record QuorumSummary(List<ClusterState> clusters, List<EtcdCluster> etcds
     public Outcome conclude(EtcdReport report) {
         return report.check()
                 .conclude(
-                        worst(etcds),
+                        VolumeCheck.worst(etcds),
                         error -> error.is(ENDANGER_DATA) ? Outcome.AT_RISK : Outcome.DEGRADED);
-    }
-
-    static Outcome worst(List<EtcdCluster> etcds) {
-        return etcds.stream()
-                .map(EtcdCluster::verdict)
-                .max(Comparator.naturalOrder())
-                .map(StatusSection::outcomeOf)
-                .orElse(Outcome.LOST);
     }
 }

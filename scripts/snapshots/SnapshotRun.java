@@ -36,8 +36,10 @@ import sets.SnapshotSets;
 import store.BackupStores;
 
 import tags.EtcdTag;
+import tags.OwnTags;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -150,7 +152,7 @@ public final class SnapshotRun {
         Clusters index = new Clusters(withoutOwn(ops.loader().withRecords(seen, clusters)));
         clusters.forEach(cluster -> ops.names().mustHaveTrace(index.facts(), cluster));
         for (String cluster : clusters) {
-            List<EtcdCluster> etcds = ops.loader().judge(withStateStore(index, cluster), cluster);
+            List<EtcdCluster> etcds = ops.loader().judge(withConfirmation(withStateStore(index, cluster), cluster), cluster);
             if (!started.containsKey(cluster)) {
                 start(index, cluster, etcds);
             }
@@ -234,7 +236,17 @@ public final class SnapshotRun {
         return QuorumJudgement.judge(index, cluster, ops.scope().generation(), ops.scope().etcds());
     }
 
-    private Clusters withStateStore(Clusters index, String cluster) {
+    /** The name of the set can say that recreated volumes have data, as an S3 backup does. */
+private Clusters withConfirmation(Clusters index, String cluster) {
+if (!request.set().startsWith(OwnTags.CONFIRMING_SET)) {
+return index;
+}
+Map<String, Instant> served = new TreeMap<>();
+QuorumJudgement.etcds(index, cluster).forEach(etcd -> served.put(etcd, Facts.CONFIRMED));
+return index.withStore(served, index.facts().specified());
+}
+
+private Clusters withStateStore(Clusters index, String cluster) {
         if (!needsStateStore(index, cluster)) {
             return index;
         }

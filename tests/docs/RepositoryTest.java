@@ -121,7 +121,7 @@ public class RepositoryTest {
                     "scripts.SnapshotAll", "scripts.Verify", "scripts.CopySnapshots", "scripts.PruneSnapshots", "tools.jackson."),
             "scripts/backups", List.of("java.", "cluster.", "sets.", "inventory.", "report.", "output.", "aws.", "store.", "command.", "image.", "etcd.",
                     "data.", "restoretest.", "tools.jackson."),
-            "scripts/metrics", List.of("java.", "inventory.", "cluster.", "sets.", "image.", "scripts.backups."),
+            "scripts/metrics", List.of("java.", "inventory.", "cluster.", "sets.", "image.", "report.", "output.", "scripts.backups."),
             "scripts/freshness", List.of("java.", "cluster.", "sets.", "inventory.", "report.", "output.", "aws.", "store.", "command.", "image.",
                     "tools.jackson.", "scripts.backups.", "scripts.metrics."),
             "scripts/export", List.of("java.", "cluster.", "process.", "report.", "output.", "aws.", "ec2.", "store.", "command.", "image.", "picocli.",

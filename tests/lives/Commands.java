@@ -1,5 +1,6 @@
 package lives;
 
+import support.AllFindings;
 import account.Instance;
 import account.SnapshotRecord;
 import account.VolumeSettings;
@@ -9,7 +10,6 @@ import cluster.Clusters;
 import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.Facts;
-import cluster.Findings;
 import cluster.MemberSpec;
 import cluster.Plan;
 import cluster.PlannedChange;
@@ -405,7 +405,7 @@ final class Commands {
         }
         Facts facts = facts();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, C, Optional.empty(), etcds);
-        problems.addAll(Findings.of(judged, etcds, facts));
+        problems.addAll(AllFindings.of(judged, etcds, facts));
         Map<String, String> verdicts = new TreeMap<>();
         for (EtcdCluster etcd : judged) {
             // The report then says that etcd may serve, and that only the data tells.
@@ -529,7 +529,7 @@ final class Commands {
         }
         // The operator sees these with the plan.
         problems.addAll(
-                Findings.of(
+                AllFindings.of(
                         QuorumJudgement.judge(first, C, Optional.empty(), etcds), etcds, first));
         Map<String, NewVolume> news = Map.of();
         if (proposal.restore().isPresent()) {

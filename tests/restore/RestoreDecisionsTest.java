@@ -25,7 +25,6 @@ import cluster.Facts;
 import cluster.Ledger;
 import account.Snapshot;
 import account.VolumeSpec;
-import cluster.Findings;
 import cluster.QuorumJudgement;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -44,6 +43,7 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 import cluster.DecisionsTest;
 import scripts.RestoreGuardsTest;
+import support.AllFindings;
 import support.DecisionsAsText;
 import support.RestoreChecks;
 import support.RestoreFixture;
@@ -163,7 +163,7 @@ public class RestoreDecisionsTest {
         Decision decision = decision(facts, List.copyOf(facts.snapshots().values()), row.cluster, asked);
         List<Problem> problems = new ArrayList<>(decision.refusals);
         if (decision.restore.isPresent()) {
-            problems.addAll(Findings.of(QuorumJudgement.judge(facts, row.cluster, Optional.empty(), asked.etcds()), asked.etcds(),
+            problems.addAll(AllFindings.of(QuorumJudgement.judge(facts, row.cluster, Optional.empty(), asked.etcds()), asked.etcds(),
                     facts));
         }
         assertEquals(row.refusals, problems.stream().filter(p -> p.severity() == Problem.Severity.ERROR)

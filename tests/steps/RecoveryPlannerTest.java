@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.AllFindings;
 import account.Instance;
 import account.Snapshot;
 import account.Volume;
 
 import cluster.Content;
 import cluster.Facts;
-import cluster.Findings;
 import cluster.QuorumJudgement;
 
 import history.Position;
@@ -149,7 +149,7 @@ class RecoveryPlannerTest {
                         Map.of()));
         Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
         List<Problem> problems =
-                Findings.of(
+                AllFindings.of(
                         QuorumJudgement.judge(facts, CLUSTER, Optional.empty(), Set.of()),
                         Set.of(),
                         facts);

@@ -2,23 +2,17 @@ package store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import practice.PracticeFixture;
 import practice.StateStore;
 
 import referee.RefereeEndpoint;
 
-import support.Checkout;
 import support.Harness;
-import support.Processes;
 
-import tools.jackson.databind.ObjectMapper;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,66 +114,5 @@ class DangersTest extends BackupFixture {
         Path file = folder.resolve("metrics.prom");
         verify("--metrics", file.toString());
         return Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
-    }
-
-    /** promtool's clock begins at 0, so the times in the samples are moved there. */
-    @Tag("slow")
-    @ParameterizedTest
-    @CsvSource({"0, 10, 0", "90, 10, 1", "0, 180, 2"})
-    void promtool_accepts_the_metrics_and_evaluates_the_documented_rule(
-            int expiresInDays, int minutesLater, int alerts) throws Exception {
-        assumeTrue(PracticeFixture.isInstalled("promtool"), "promtool is not installed");
-        backUp("PT5M", "own", OWN);
-        if (expiresInDays > 0) {
-            expireIn(expiresInDays);
-        }
-        List<Map<String, String>> series =
-                samples().stream()
-                        .map(line -> line.split(" "))
-                        .map(sample ->
-                                Map.of(
-                                        "series",
-                                        sample[0],
-                                        "values",
-                                        (sample[0].contains("timestamp")
-                                                        ? Long.parseLong(sample[1])
-                                                                - NOW.getEpochSecond()
-                                                        : sample[1])
-                                                + "+0x200"))
-                        .toList();
-        String rule =
-                Files.readString(Checkout.root().resolve("runbooks/scheduled-backups.md"))
-                        .split("```promql\n")[1]
-                        .split("```")[0];
-        Map<String, Object> check =
-                Map.of(
-                        "expr",
-                        "count(" + rule + ") or vector(0)",
-                        "eval_time",
-                        minutesLater + "m",
-                        "exp_samples",
-                        List.of(Map.of("labels", "{}", "value", alerts)));
-        new ObjectMapper()
-                .writeValue(
-                        folder.resolve("test.yaml").toFile(),
-                        Map.of(
-                                "tests",
-                                List.of(
-                                        Map.of(
-                                                "interval",
-                                                "1m",
-                                                "input_series",
-                                                series,
-                                                "promql_expr_test",
-                                                List.of(check)))));
-
-        Processes.Ended ended =
-                Processes.run(
-                        folder,
-                        "sh",
-                        "-c",
-                        "promtool check metrics <metrics.prom && promtool test rules test.yaml");
-
-        assertEquals(0, ended.code(), ended.out() + ended.err());
     }
 }

@@ -16,12 +16,12 @@ import account.Snapshot;
 import restore.TagFixes;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.Findings;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
 import cluster.PlannedChange;
 import practice.Worlds;
 import report.Problem;
+import report.Report;
 import restore.Restore;
 import restore.SpecComparison;
 import tags.VolumeName;
@@ -64,7 +64,7 @@ public final class DecisionsAsText {
         DecisionsAsText text = new DecisionsAsText();
         List<EtcdCluster> judged = QuorumJudgement.judge(facts, Worlds.CLUSTER, asked, Set.of());
         judged.forEach(e -> text.judged(e, facts));
-        text.problems(Findings.of(judged, Set.of(), facts));
+        text.problems(AllFindings.of(judged, Set.of(), facts));
         List<Snapshot> snapshots = List.copyOf(facts.snapshots().values());
         text.snapshots(SnapshotPlan.of(new Clusters(facts), judged, asOneNewSet(snapshots)));
         Vacancies vacancies = new Vacancies(judged, facts, Set.of(), Map.of(), Instant.MAX);
@@ -116,7 +116,7 @@ public final class DecisionsAsText {
             text.problems(List.of(f.problem()));
             text.problems(SetFindings.of(f.all(), true, Optional.of(Duration.ofMinutes(1))));
         }
-        List<String> metrics = SetMetrics.of("r\"1", all, List.of(), new SetMetrics.Run(Optional.empty(), now, 0, Set.of(), Set.of())).lines().toList();
+        List<String> metrics = SetMetrics.of("r\"1", all, List.of(), new SetMetrics.Run(Optional.empty(), now, new Report("verify-snapshots", () -> now), Set.of())).lines().toList();
         text.add("  " + metrics.size() + " lines of metrics");
         if (all.stream().anyMatch(f -> f.proof().isRead())) {
             metrics.forEach(text::add);

@@ -24,7 +24,6 @@ import tools.jackson.databind.JsonNode;
 import cluster.Facts;
 import restore.TagFixes;
 import cluster.EtcdCluster;
-import cluster.Findings;
 import cluster.QuorumJudgement;
 import tags.Reason;
 import cluster.Verdict;
@@ -103,7 +102,7 @@ public final class TruthTableRow {
         assertTrue(events != Verdict.HEALTHY || said(judged.get("events")).isEmpty(), name);
         Verdict worst = all.stream().map(EtcdCluster::verdict).max(Comparator.naturalOrder()).orElseThrow();
         assertEquals(exits, StatusSection.outcomeOf(worst).exitCode(), name);
-        List<String> codes = Findings.of(all, Set.of(), facts).stream().map(Problem::code).toList();
+        List<String> codes = AllFindings.of(all, Set.of(), facts).stream().map(Problem::code).toList();
         assertTrue(codes.containsAll(reasons()), name + codes);
     }
 

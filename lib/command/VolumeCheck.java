@@ -1,0 +1,84 @@
+package command;
+
+import cluster.EtcdCluster;
+import cluster.Verdict;
+import cluster.VolumeUse;
+import output.EtcdReport;
+import output.StatusSection;
+import report.Outcome;
+import report.Problem;
+import store.BackupStore;
+import store.ControlFiles;
+import store.StoreContents;
+import tags.ProblemCode;
+import tags.Reason;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What both verify commands check of one cluster: its volumes, and etcd-manager's control files. */
+public record VolumeCheck(Context ops, ClusterState state) {
+    /** The state store, with only the selected etcd clusters. */
+    public StoreContents store() {
+        Set<String> selected = ops.scope().etcds();
+        return selected.isEmpty() ? state.store() : state.store().only(selected);
+    }
+
+    /** Returns the status of each selected etcd cluster. Call it before snapshot sets are checked, because a skipped one has the code NEWEST_SET too. */
+    public List<EtcdCluster> checkVolumes() {
+        EtcdReport report = ops.report();
+        List<EtcdCluster> etcds = ops.loader().judge(state.index(), state.cluster());
+        // A start of these volumes would lose the writes that the warning names.
+        report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger() );
+        for (EtcdCluster etcd : etcds) {
+            report.raiseToErrors(problem -> isOfUnfitMember(problem, etcd) || isOfRival(problem, etcd));
+        }
+        return etcds;
+    }
+
+    /** A member that still runs is counted, but would not start again from this data. */
+    private static boolean isOfUnfitMember(Problem problem, EtcdCluster etcd) {
+        return problem.is(Reason.Code.DATA_UNFIT)
+                && etcd.volumes().stream().anyMatch(volume -> volume.id().equals(problem.resource()));
+    }
+
+    /** If every member has a usable volume, it is one of the other volumes that fails the check. */
+    private static boolean isOfRival(Problem problem, EtcdCluster etcd) {
+        boolean isUnexplained = etcd.verdict() != Verdict.HEALTHY && etcd.counted() == etcd.members().size();
+        return isUnexplained
+                && problem.severity() == Problem.Severity.WARNING
+                && etcd.claims().stream().anyMatch(claim -> claim.volume().id().equals(problem.resource()));
+    }
+
+    /** Checks whether etcd-manager will keep the data that it has. */
+    public void checkControlFiles(List<EtcdCluster> etcds) {
+        StoreContents store = store();
+        store.problems().forEach(ops.report()::add);
+        Set<String> unformed =
+                etcds.stream().filter(this::isUnformed).map(EtcdCluster::etcd).collect(Collectors.toSet());
+        for (Problem problem : ControlFiles.check(ops.session().connection(), store, ops.now(), unformed)) {
+            String etcd = store.covers(List.of(problem.resource())) ? problem.resource() : "";
+            ops.report().about(state.cluster(), etcd, () -> ops.report().add(problem));
+        }
+    }
+
+    /** Neither the volumes nor the backup store show that the etcd cluster has ever had data. */
+    private boolean isUnformed(EtcdCluster etcd) {
+        return state.store()
+                        .backupsOf(etcd.etcd())
+                        .filter(store -> store.marker() == BackupStore.Marker.MISSING)
+                        .filter(store -> store.backups().isEmpty() && store.waiting().isEmpty())
+                        .isPresent()
+                && VolumeUse.mayBeUnformed(state.facts(), etcd);
+    }
+
+    /** The outcome of a check is no better than this. */
+    public static Outcome worst(List<EtcdCluster> etcds) {
+        return etcds.stream()
+                .map(EtcdCluster::verdict)
+                .max(Comparator.naturalOrder())
+                .map(StatusSection::outcomeOf)
+                .orElse(Outcome.HEALTHY);
+    }
+}
