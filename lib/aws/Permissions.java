@@ -123,11 +123,7 @@ public final class Permissions {
             row("LookAtKeys", t -> t.is(VERIFY, VERIFY_SETS, LIST, PRUNE, FIX, RESTORE), Permissions::keys, List.of(), "kms:DescribeKey"),
             row("ListStateStore", Permissions::readsStore, t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
                     "s3:ListBucket"),
-            row("ListStateStore", t -> t.is(VERIFY, VERIFY_SETS) && readsStore(t), t -> List.of(bucket(t).replaceFirst("/.*", "")), List.of(),
-                    "s3:GetLifecycleConfiguration"),
             row("ReadStateStore", Permissions::readsStore, Permissions::files, List.of(), "s3:GetObject"),
-            // A lifecycle rule can go by the tags of etcd-cluster-created.
-            row("ReadStateStore", t -> t.is(VERIFY, VERIFY_SETS) && readsStore(t), Permissions::files, List.of(), "s3:GetObjectTagging"),
             row("UseStateStoreKey", Permissions::readsStore, Permissions::keysOfAnyRegion, BY_STATE_STORE, "kms:Decrypt"),
             row("UseStateStoreKey", t -> t.is(RECOVER) || exports(t) && t.has("--yes"), Permissions::keysOfAnyRegion, BY_STATE_STORE,
                     "kms:GenerateDataKey"),

@@ -23,7 +23,6 @@ public final class CheckResult {
     private static final ProblemCode[] UNREAD = {
         ProblemCode.UNTOLD,
         ProblemCode.STORE_UNREAD,
-        ProblemCode.RULES_UNREAD,
         ProblemCode.BACKUP_UNREAD,
         ProblemCode.DATA_UNREAD,
         ProblemCode.VOLUME_UNREADABLE,

@@ -27,7 +27,7 @@ public final class BackupFindings {
     public static List<Problem> dangers(BackupStore store, Severity severity) {
         List<Problem> dangers = new ArrayList<>();
         String marker = store.markerUrl();
-        String write = "echo '{\"timestamp\":1}' | aws s3 cp - " + CommandWords.quoted(marker) + StoreAcl.of(System.getenv()).option();
+        String write = store.markerFile().writeCommand(marker);
         if (store.marker() == BackupStore.Marker.MISSING) {
             dangers.add(new Problem(ProblemCode.MARKER_MISSING.word(), severity, store.etcd(), marker
                     + " is missing. Without it, etcd-manager creates a new cluster and moves the data on every volume to data-trashcan",

@@ -20,14 +20,15 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  *
  * @param url      without a slash at its end
  * @param marker   {@code control/etcd-cluster-created}
+ * @param markerFile its contents; undated if it is missing or could not be read
  * @param members  how many the spec wants; 0 without a spec
  * @param version  of etcd in the spec; empty without a spec
  * @param waiting  the backups that waiting commands restore
  * @param backups  names in the order of their time
  * @param files    by the name of the backup
  */
-public record BackupStore(String etcd, String url, Marker marker, int members, String version, List<String> waiting,
-                          List<String> backups, Map<String, BackupFiles> files) {
+public record BackupStore(String etcd, String url, Marker marker, MarkerFile markerFile, int members, String version,
+                          List<String> waiting, List<String> backups, Map<String, BackupFiles> files) {
     /**
      * Without the marker etcd-manager makes a new cluster. An empty marker is an error: it then does nothing at all
      * (v3.0.20260707, pkg/commands/vfs.go, IsNewCluster).
@@ -41,7 +42,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     public static final int FIRST_EXPORT = 900_000;
 
     private static final String SPEC = "control/etcd-cluster-spec";
-    private static final String MARKER = "control/etcd-cluster-created";
+    static final String MARKER = "control/etcd-cluster-created";
     private static final Pattern COMMAND = Pattern.compile("control/(.+/)?_command\\.json");
     private static final Pattern EXPORT = Pattern.compile(".*Z-(9\\d{5}|000000)");
     private static final Pattern BACKUP = Pattern.compile("((?:.+/)?([^/]+))/" + Pattern.quote(BackupFiles.META));
@@ -51,13 +52,18 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
     private static final Comparator<String> OLDEST_FIRST =
             Comparator.comparing((String name) -> time(name).orElse(Instant.MIN)).thenComparing(Comparator.naturalOrder());
 
-    /** @param files reads an object by its name in the listing */
-    static BackupStore ofFiles(String etcd, String url, Map<String, S3Object> listing, Function<String, ControlFile> files) {
+    /**
+     * @param files reads an object by its name in the listing
+     * @param markers does the same for the marker
+     */
+    static BackupStore ofFiles(String etcd, String url, Map<String, S3Object> listing, Function<String, ControlFile> files,
+                               Function<String, MarkerFile> markers) {
         Map<String, BackupFiles> backups = new TreeMap<>();
         listing.keySet().stream().map(BACKUP::matcher).filter(Matcher::matches)
                 .forEach(meta -> backups.put(meta.group(2), BackupFiles.of(url, meta.group(1), listing)));
         ControlFile spec = listing.containsKey(SPEC) ? files.apply(SPEC) : ControlFile.EMPTY;
-        return new BackupStore(etcd, url, marker(listing), spec.memberCount(), spec.etcdVersion(),
+        MarkerFile markerFile = listing.containsKey(MARKER) ? markers.apply(MARKER) : MarkerFile.UNDATED;
+        return new BackupStore(etcd, url, marker(listing), markerFile, spec.memberCount(), spec.etcdVersion(),
                 listing.keySet().stream().filter(COMMAND.asMatchPredicate()).sorted()
                         .map(command -> files.apply(command).backupToRestore().orElse("?")).toList(),
                 backups.keySet().stream().sorted(OLDEST_FIRST).toList(), backups);
@@ -110,7 +116,7 @@ public record BackupStore(String etcd, String url, Marker marker, int members, S
 
     /** The same store, as if these backups were not there. */
     public BackupStore without(Predicate<String> backup) {
-        return new BackupStore(etcd, url, marker, members, version, waiting,
+        return new BackupStore(etcd, url, marker, markerFile, members, version, waiting,
                 backups.stream().filter(backup.negate()).toList(),
                 files);
     }

@@ -56,6 +56,11 @@ record ControlFile(Map<String, String> values) {
         return value("/etcdVersion", "(?s).+");
     }
 
+    /** The form excludes what would overflow a long. */
+    Optional<Long> timestamp() {
+        return value("/timestamp", "[1-8]?\\d{1,18}").map(Long::valueOf);
+    }
+
     Optional<String> backupToRestore() {
         return value("/restoreBackup/backup", "[\\w.:+-]+");
     }

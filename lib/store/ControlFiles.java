@@ -1,7 +1,5 @@
 package store;
 
-import aws.Connection;
-
 import report.Problem;
 import report.Problem.Severity;
 
@@ -10,6 +8,7 @@ import tags.ProblemCode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** What both checks ask of a backup store: whether etcd-manager will keep the data that it has. */
@@ -17,29 +16,62 @@ public final class ControlFiles {
     private ControlFiles() {}
 
     /**
-     * Only a lifecycle rule that does no harm within 30 days is a warning.
+     * Only archived backups, and an expiry in more than 30 days, are warnings.
      *
      * @param unformed the etcd clusters that have never had data. etcd-manager forms one only while
      *     etcd-cluster-created is missing, so nobody must be told to write that file
      */
-    public static List<Problem> check(
-            Connection connection, StoreContents contents, Instant now, Set<String> unformed) {
-        List<BackupStore> stores =
-                contents.backups().stream()
-                        .filter(store -> isManaged(contents.spec(), store.etcd()))
-                        .filter(store -> !unformed.contains(store.etcd()))
-                        .toList();
+    public static List<Problem> check(StoreContents contents, Instant now, Set<String> unformed) {
         List<Problem> problems = new ArrayList<>();
-        for (BackupStore store : stores) {
-            BackupFindings.dangers(store, Severity.ERROR)
-                    .forEach(danger -> problems.add(danger.asError()));
-            // A damaged file is reported as unread.
-            if (store.members() == 0 && contents.damage().isEmpty()) {
-                problems.add(withoutSpec(store));
+        for (BackupStore store : contents.backups()) {
+            if (!isManaged(contents.spec(), store.etcd())) {
+                continue;
             }
+            List<Problem> dangers = new ArrayList<>();
+            BackupFindings.dangers(store, Severity.ERROR)
+                    .forEach(danger -> dangers.add(danger.asError()));
+            MarkerFile.danger(store, now, Severity.ERROR).ifPresent(dangers::add);
+            if (unformed.contains(store.etcd())) {
+                dangers.removeIf(danger -> danger.is(ProblemCode.MARKER_MISSING));
+                dangers.replaceAll(ControlFiles::withoutWriteCommand);
+            } else if (store.members() == 0 && !maySpecBeDamaged(contents)) {
+                dangers.add(withoutSpec(store));
+            }
+            problems.addAll(dangers);
+            archived(store).ifPresent(problems::add);
         }
-        problems.addAll(Lifecycles.dangers(connection, stores, now, Severity.ERROR));
         return problems;
+    }
+
+    private static Problem withoutWriteCommand(Problem danger) {
+        if (danger.is(ProblemCode.MARKER_EMPTY)) {
+            return danger.withHint("if this etcd cluster has never had data, delete the file");
+        }
+        ProblemCode expires = ProblemCode.MARKER_EXPIRES;
+        return danger.is(expires) ? danger.withHint(expires.remedy()) : danger;
+    }
+
+    /** A damaged file is reported as unread. */
+    private static boolean maySpecBeDamaged(StoreContents contents) {
+        return contents.damage().stream()
+                .anyMatch(file -> !file.resource().endsWith(BackupStore.MARKER));
+    }
+
+    /**
+     * etcd-manager has moved the data of all members away before it finds that it cannot read such
+     * a backup (v3.0.20260707, pkg/controller/restore.go). The latest backup has its own code.
+     */
+    private static Optional<Problem> archived(BackupStore store) {
+        ProblemCode code = ProblemCode.BACKUPS_ARCHIVED;
+        String summary =
+                "Backups up to %s are in Glacier. etcd-manager cannot read them there, and a"
+                        + " restore moves every member's data aside before it fails";
+        return store.periodic().stream()
+                .skip(1)
+                .filter(name -> store.files().get(name).isArchived())
+                .findFirst()
+                .map(name ->
+                        Problem.warning(code, store.etcd(), summary.formatted(name), code.remedy()));
     }
 
     /** The controller then returns early (etcd-manager v3.0.20260707, controller.go, run). */

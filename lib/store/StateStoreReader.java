@@ -91,10 +91,14 @@ public final class StateStoreReader implements AutoCloseable {
     }
 
     private Optional<byte[]> bytes(String file) {
+        return start(file).map(StoreReader.Start::bytes);
+    }
+
+    private Optional<StoreReader.Start> start(String file) {
         StoreReader reader = s3();
-        Optional<byte[]> start =
-                connection.ask("reading " + file, () -> reader.firstBytes(file, MAX_BYTES + 1));
-        if (start.isPresent() && start.get().length > MAX_BYTES) {
+        Optional<StoreReader.Start> start =
+                connection.ask("reading " + file, () -> reader.start(file, MAX_BYTES + 1));
+        if (start.isPresent() && start.get().bytes().length > MAX_BYTES) {
             throw new DamagedFile("is larger than the limit of " + MAX_MIB + " MiB");
         }
         return start;
@@ -258,12 +262,28 @@ public final class StateStoreReader implements AutoCloseable {
                                 etcd,
                                 location,
                                 listing,
-                                name -> controlFile(location + "/" + name));
+                                name -> controlFile(location + "/" + name),
+                                name -> markerFile(location + "/" + name));
                 return new Entry(etcd, Optional.of(store), Optional.empty());
             } catch (AwsFailure failure) {
-                boolean isDefault = location.startsWith(folder + "/backups/etcd/");
-                return failed(etcd, unread(location, failure, isDefault));
+                return failed(etcd, unread(location, failure, isInPolicy(location)));
             }
+        }
+
+        private boolean isInPolicy(String location) {
+            return location.startsWith(folder + "/backups/etcd/");
+        }
+
+        /** The listing shows that the file exists, so the other checks need not wait for it. */
+        private MarkerFile markerFile(String file) {
+            try {
+                return start(file).map(MarkerFile::of).orElse(MarkerFile.UNDATED);
+            } catch (AwsFailure failure) {
+                damage.add(unread(file, failure, isInPolicy(file)));
+            } catch (DamagedFile defect) {
+                damage.add(damaged(file, defect));
+            }
+            return MarkerFile.UNDATED;
         }
 
         private Entry failed(String etcd, Problem failure) {

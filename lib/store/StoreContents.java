@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param url the state store; empty if none was named
  * @param base where kops writes the files that nodes read
  * @param entries one for each etcd cluster that was requested
- * @param damage a warning for each damaged or oversized file
+ * @param damage a problem for each damaged, oversized or unread file
  * @param lacksCluster whether the store is readable but does not contain the cluster
  */
 public record StoreContents(

@@ -4,26 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import aws.Connection;
-import store.Lifecycles.LifecycleRule;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.ExpirationStatus;
-import software.amazon.awssdk.services.s3.model.LifecycleExpiration;
-import software.amazon.awssdk.services.s3.model.LifecycleRuleAndOperator;
-import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.OptionalObjectAttributes;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
@@ -59,11 +50,20 @@ public final class StoreReader implements AutoCloseable {
         }
     }
 
+    /**
+     * The first bytes of an object.
+     *
+     * @param expiration the header x-amz-expiration
+     */
+    record Start(byte[] bytes, Optional<String> expiration) {
+    }
+
     /** At most this many bytes of an object; empty if it does not exist. */
-    Optional<byte[]> firstBytes(String url, int limit) {
+    Optional<Start> start(String url, int limit) {
         Place place = Place.of(url);
         try {
-            return Optional.of(s3.getObject(r -> r.bucket(place.bucket).key(place.key), (response, body) -> firstBytes(body, limit)));
+            return Optional.of(s3.getObject(r -> r.bucket(place.bucket).key(place.key),
+                    (response, body) -> new Start(firstBytes(body, limit), Optional.ofNullable(response.expiration()))));
         } catch (NoSuchKeyException none) {
             return Optional.empty();
         }
@@ -103,56 +103,10 @@ public final class StoreReader implements AutoCloseable {
         return !isRestored && ARCHIVES.contains(TransitionStorageClass.fromValue(object.storageClassAsString()));
     }
 
-    /** The rules of a bucket that delete objects or move them to Glacier; none where it has no rules. */
-    List<LifecycleRule> rules(String bucket) {
-        try {
-            return s3.getBucketLifecycleConfiguration(r -> r.bucket(bucket)).rules().stream()
-                    .flatMap(StoreReader::effects).toList();
-        } catch (S3Exception none) {
-            if ("NoSuchLifecycleConfiguration".equals(none.awsErrorDetails().errorCode())) {
-                return List.of();
-            }
-            throw none;
-        }
-    }
-
-    private static Stream<LifecycleRule> effects(software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
-        LifecycleRule deletes = rule(rule);
-        return Stream.concat(Stream.of(deletes), rule.transitions().stream().filter(to -> ARCHIVES.contains(to.storageClass()))
-                .map(to -> deletes.archiving(to.days() == null ? 0 : Math.max(1, to.days()), Optional.ofNullable(to.date()))));
-    }
-
-    /** A rule has its filter in one of three forms: a prefix of old, one condition, or several with "and". */
-    private static LifecycleRule rule(software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
-        LifecycleRuleFilter filter = rule.filter() == null ? LifecycleRuleFilter.builder().build() : rule.filter();
-        LifecycleRuleAndOperator and = filter.and() == null ? LifecycleRuleAndOperator.builder().build() : filter.and();
-        Map<String, String> tags = new TreeMap<>();
-        and.tags().forEach(tag -> tags.put(tag.key(), tag.value()));
-        Optional.ofNullable(filter.tag()).ifPresent(tag -> tags.put(tag.key(), tag.value()));
-        String old = rule.getValueForField("Prefix", String.class).orElse(null); // its method is deprecated
-        LifecycleExpiration expiration = rule.expiration() == null ? LifecycleExpiration.builder().build() : rule.expiration();
-        return new LifecycleRule(Objects.requireNonNullElse(rule.id(), ""), rule.status() == ExpirationStatus.ENABLED,
-                Stream.of(old, filter.prefix(), and.prefix()).filter(Objects::nonNull).findFirst().orElse(""), tags,
-                first(-1, filter.objectSizeGreaterThan(), and.objectSizeGreaterThan()),
-                first(Long.MAX_VALUE, filter.objectSizeLessThan(), and.objectSizeLessThan()),
-                expiration.days() == null ? 0 : expiration.days(), Optional.ofNullable(expiration.date()), false);
-    }
-
-    private static long first(long otherwise, Long... values) {
-        return Stream.of(values).filter(Objects::nonNull).findFirst().orElse(otherwise);
-    }
-
-    /** An object as a rule sees it; empty where there is none. */
-    public Optional<LifecycleRule.StoredObject> object(Place place) {
+    /** The size of an object, from a listing; 0 if it does not exist. */
+    public long size(Place place) {
         return s3.listObjectsV2Paginator(r -> r.bucket(place.bucket).prefix(place.key)).contents().stream()
-                .filter(object -> object.key().equals(place.key))
-                .map(object -> new LifecycleRule.StoredObject(object.key(), object.size(), object.lastModified())).findFirst();
-    }
-
-    Map<String, String> tags(Place place) {
-        Map<String, String> tags = new TreeMap<>();
-        s3.getObjectTagging(r -> r.bucket(place.bucket).key(place.key)).tagSet().forEach(tag -> tags.put(tag.key(), tag.value()));
-        return tags;
+                .filter(object -> object.key().equals(place.key)).mapToLong(S3Object::size).sum();
     }
 
     @Override

@@ -6,7 +6,7 @@
 //SOURCES ControlFile.java
 //SOURCES ControlFiles.java
 //SOURCES DamagedFile.java
-//SOURCES Lifecycles.java
+//SOURCES MarkerFile.java
 //SOURCES OtherVersion.java
 //SOURCES StateStoreReader.java
 //SOURCES StoreAcl.java

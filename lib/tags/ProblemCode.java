@@ -122,10 +122,8 @@ public enum ProblemCode implements ReportCode {
             "rewrite the file (see runbooks/restore-troubleshooting.md, State store problems)"),
     MARKER_EXPIRES("an S3 lifecycle rule will delete control/etcd-cluster-created, so etcd-manager would discard all data",
             "exclude control/ from the rule"),
-    BACKUPS_ARCHIVED("an S3 lifecycle rule moves backups to Glacier, which etcd-manager cannot read; restoring one moves every"
-                    + " member's data aside, then fails", "exclude the backups from the rule"),
-    RULES_UNREAD("the bucket's lifecycle rules are unreadable; one could delete etcd-manager's files",
-            "allow s3:GetLifecycleConfiguration, and s3:GetObjectTagging for tag-based rules"),
+    BACKUPS_ARCHIVED("older S3 backups are in Glacier, which etcd-manager cannot read; restoring one moves every"
+                    + " member's data aside, then fails", "exclude the backups from the bucket's lifecycle rule"),
     COMMAND_WAITING("a restore command is pending in etcd-manager's backup store and would overwrite restored data",
             "delete it with etcd stopped, because it may have started: sh runbooks/commands.sh cancel_restore BACKUP"),
     OTHER_VERSION("the restored data's etcd version differs from etcd-manager's spec",

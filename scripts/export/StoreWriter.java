@@ -5,7 +5,6 @@ import aws.Connection;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-import store.Lifecycles;
 import store.StoreAcl;
 import store.StoreReader;
 
@@ -46,10 +45,7 @@ public final class StoreWriter {
             connection.ask(
                     "reading back " + url + " (s3:ListBucket)",
                     () -> {
-                        long there =
-                                reader.object(place)
-                                        .map(Lifecycles.LifecycleRule.StoredObject::size)
-                                        .orElse(0L);
+                        long there = reader.size(place);
                         if (there != size) {
                             throw SdkClientException.create(
                                     there + " of " + size + " bytes were stored");

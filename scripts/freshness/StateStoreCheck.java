@@ -68,7 +68,7 @@ public final class StateStoreCheck {
         StoreContents contents = all.only(etcds);
         contents.problems().forEach(ops.report()::add);
         etcds.forEach(etcd -> backups.check(contents, etcd, cluster.isRunning(etcd)));
-        ControlFiles.check(ops.session().connection(), contents, ops.report().startedAt(), Set.of())
+        ControlFiles.check(contents, ops.report().startedAt(), Set.of())
                 .forEach(ops.report()::add);
     }
 

@@ -83,8 +83,7 @@ public final class ClusterCheck {
 
     /** Checks etcd-manager's backup stores, and reads the lifecycle rules of their buckets. */
     public void checkBackupStores(List<EtcdCluster> etcds) {
-        ControlFiles.check(ops.session().connection(), store, ops.now(), Set.of())
-                .forEach(report::add);
+        ControlFiles.check(store, ops.now(), Set.of()).forEach(report::add);
         Map<String, EtcdCluster> byName =
                 etcds.stream().collect(Collectors.toMap(EtcdCluster::etcd, etcd -> etcd));
         for (BackupStore backups : store.backups()) {

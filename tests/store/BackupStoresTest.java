@@ -199,7 +199,7 @@ class BackupStoresTest {
     @ParameterizedTest
     @CsvSource({"3.5.0, true", "3.6.12, true", "3.10.1, true", "3.4.23, false", "2.2.1, false", "'', false"})
     void a_backup_of_etcd_3_5_or_newer_shows_that_a_quorum_served(String version, boolean isShown) {
-        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, version, List.of(),
+        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, MarkerFile.UNDATED, 3, version, List.of(),
                 List.of("2026-11-21T10:00:00Z-000001", "2026-11-21T10:15:00Z-000002"), Map.of());
         assertEquals(isShown ? Map.of("main", Instant.parse("2026-11-21T10:15:00Z")) : Map.of(),
                 BackupStore.served(List.of(store)));
@@ -238,7 +238,7 @@ class BackupStoresTest {
                | 10:00 |       | S3 backup 2026-11-21T10:00:00Z-000001, 60 min old
             """)
     void the_newest_way_back(String survivor, String backup, String set, String way) {
-        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, 3, "3.5.31", List.of(),
+        BackupStore store = new BackupStore("main", "s3://b", Marker.WRITTEN, MarkerFile.UNDATED, 3, "3.5.31", List.of(),
                 Optional.ofNullable(backup).map(at -> List.of("2026-11-21T" + at + ":00Z-000001")).orElse(List.of()), Map.of());
         assertEquals("the most recent recovery option is " + way, BackupFindings.newestWay(store, Optional.ofNullable(survivor),
                 Optional.ofNullable(set).map(s -> "night-1"),
@@ -337,6 +337,6 @@ class BackupStoresTest {
     private static BackupStore storeWith(Map<String, Long> sizes, String controlFile) {
         Map<String, S3Object> listing = new TreeMap<>();
         sizes.forEach((name, size) -> listing.put(name, S3Object.builder().size(size).build()));
-        return BackupStore.ofFiles("main", "s3://b", listing, name -> ControlFile.parse(controlFile));
+        return BackupStore.ofFiles("main", "s3://b", listing, name -> ControlFile.parse(controlFile), name -> MarkerFile.UNDATED);
     }
 }

@@ -59,7 +59,7 @@ class DangersTest extends BackupFixture {
         assertEquals(exit, quiet.code());
         assertTrue(quiet.err().startsWith("Warning: MARKER_EXPIRES: On "), quiet.err());
 
-        cloud().policy(policy.replace("s3:GetLifecycleConfiguration", "s3:Nothing"));
+        cloud().policy(policy.replace("control/*", "control/etcd-cluster-spec"));
         verify().mustEnd("unknown", 22);
 
         cloud().policy("");

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import practice.Cloud;
-import practice.Fault;
 import practice.Refusal;
 import practice.StateStore;
 import practice.World;
@@ -23,12 +22,18 @@ import tools.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.StreamSupport;
 
 /** Rules of a bucket that delete control/ make etcd-manager throw a living cluster away. */
 class LifecycleTest {
     private static final String MARKER =
             Worlds.CLUSTER + "/backups/etcd/main/control/etcd-cluster-created";
+
+    private static final String CONTENTS = "{\"timestamp\":1600000000123456789}";
+    private static final String AFTER_13_DAYS =
+            "<Filter><Prefix></Prefix></Filter><Status>Enabled</Status>"
+                    + "<Expiration><Days>13</Days></Expiration>";
 
     /** The marker was written in a year in which no test runs, so that every date is to come. */
     private static final World WORLD =
@@ -38,7 +43,7 @@ class LifecycleTest {
                             new World.StoredObject(
                                     "my-kops-state",
                                     MARKER,
-                                    "{\"timestamp\":1}",
+                                    CONTENTS,
                                     Instant.parse("2090-01-01T10:30:00Z")));
 
     private static Harness.Ran verify(Cloud cloud, String rule) throws Exception {
@@ -50,6 +55,10 @@ class LifecycleTest {
                         "<LifecycleConfiguration><Rule><ID>tidy</ID>"
                                 + rule
                                 + "</Rule></LifecycleConfiguration>");
+        return verify(cloud);
+    }
+
+    private static Harness.Ran verify(Cloud cloud) {
         return new Harness(cloud.endpoint())
                 .verify("--etcd", "main", "--state-store", StateStore.URL);
     }
@@ -107,58 +116,60 @@ class LifecycleTest {
         }
     }
 
-    /** Roles from 0.7.0 lack this permission. */
+    /** Only the owner of a bucket may read its rules. */
     @Test
-    void tags_that_cannot_be_read_hide_no_other_rule() throws Exception {
+    void the_expiry_is_found_in_a_versioned_bucket_of_another_account() throws Exception {
         try (Cloud cloud = Cloud.start(WORLD)) {
-            cloud.refuse(new Refusal.DeniedAction("s3:GetObjectTagging"));
-            String rules =
-                    """
-                    <Filter><Prefix></Prefix></Filter><Status>Enabled</Status>
-                    <Transition><Days>3</Days><StorageClass>GLACIER</StorageClass></Transition>
-                    <Expiration><Days>13</Days></Expiration></Rule>
-                    <Rule><ID>tagged</ID><Status>Enabled</Status>
-                    <Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>
-                    <Expiration><Days>1</Days></Expiration>
-                    """;
+            cloud.refuse(new Refusal.DeniedAction("s3:GetLifecycleConfiguration"));
+            RefereeEndpoint.local(cloud.endpoint())
+                    .s3(
+                            "PUT /my-kops-state?versioning",
+                            "eu-central-1",
+                            Map.of(),
+                            "<VersioningConfiguration><Status>Enabled</Status>"
+                                    + "</VersioningConfiguration>");
 
-            List<String> codes = verify(cloud, rules).texts("problems", "code");
+            assertEquals(1, warnings(verify(cloud, AFTER_13_DAYS).mustEnd("healthy", 0)).size());
+        }
+    }
 
-            List<String> expected = List.of("MARKER_EXPIRES", "BACKUPS_ARCHIVED", "RULES_UNREAD");
-            assertTrue(codes.containsAll(expected), codes.toString());
+    @Test
+    void the_command_that_postpones_the_expiry_keeps_the_time_of_the_creation() throws Exception {
+        try (Cloud cloud = Cloud.start(WORLD)) {
+            String hint = warnings(verify(cloud, AFTER_13_DAYS)).get(0).get("hint").asString();
+            assertTrue(hint.contains("echo '" + CONTENTS + "' | aws s3 cp"), hint);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"GLACIER, 1", "DEEP_ARCHIVE, 1", "GLACIER_IR, 0", "STANDARD_IA, 0"})
-    void a_rule_that_moves_backups_where_etcd_manager_cannot_read_them_is_named(
-            String storage, int named) throws Exception {
-        String rule =
-                "<Filter><Prefix></Prefix></Filter><Status>Enabled</Status><Transition><Days>30"
-                        + "</Days><StorageClass>"
-                        + storage
-                        + "</StorageClass></Transition>";
+    @CsvSource({"GLACIER, true", "DEEP_ARCHIVE, true", "GLACIER_IR, false", "STANDARD_IA, false"})
+    void an_older_backup_that_etcd_manager_cannot_read_is_named(String storage, boolean isNamed)
+            throws Exception {
+        String backup = MARKER.replaceFirst("control/.*", "2020-01-01T00:00:00Z-000001/");
         try (Cloud cloud = Cloud.start(WORLD)) {
-            Harness.Ran ran = verify(cloud, rule);
-            assertEquals(List.of(), warnings(ran), "the marker is not deleted");
-            assertEquals(
-                    named,
-                    ran.texts("problems", "code").stream()
-                            .filter("BACKUPS_ARCHIVED"::equals)
-                            .count(),
-                    ran.out());
+            for (String file : List.of(BackupFiles.DATA, BackupFiles.META)) {
+                RefereeEndpoint.local(cloud.endpoint())
+                        .s3(
+                                "PUT /my-kops-state/" + backup + file,
+                                "eu-central-1",
+                                Map.of("x-amz-storage-class", storage),
+                                "old");
+            }
+            Harness.Ran ran = verify(cloud).mustEnd("healthy", 0);
+            assertEquals(isNamed, ran.warnings().contains("BACKUPS_ARCHIVED"), ran.shown());
         }
     }
 
     @Test
-    void who_may_not_read_the_rules_is_told_so() throws Exception {
-        try (Cloud cloud = Cloud.start(WORLD)) {
-            cloud.fault(Fault.next("GetBucketLifecycleConfiguration", Fault.Kind.DENIED));
-            Harness.Ran ran =
-                    new Harness(cloud.endpoint())
-                            .verify("--etcd", "main", "--state-store", StateStore.URL)
-                            .mustEnd("unknown", 22);
-            assertTrue(ran.errors().contains("RULES_UNREAD"), ran.out());
+    void an_unread_marker_fails_the_check_and_hides_nothing_else() {
+        String spec = "s3://my-kops-state/" + MARKER.replace("created", "spec");
+        try (Cloud cloud = Cloud.start(WORLD.withoutObjects(spec))) {
+            String policy = Harness.in(cloud).verify("--state-store", StateStore.URL, "--iam-policy").out();
+            cloud.policy(policy.replace("control/*", "control/etcd-cluster-spec"));
+
+            Harness.Ran ran = verify(cloud).mustEnd("unknown", 22);
+
+            assertEquals(Set.of("STORE_UNREAD", "BACKUPS"), Set.copyOf(ran.errors()));
         }
     }
 }

@@ -16,7 +16,6 @@ import image.Log;
 import image.Revisions;
 import image.Revisions.Revision;
 
-import report.Problem;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
@@ -34,11 +33,8 @@ import scripts.recovery.state.UnusableCopy;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-import store.BackupStore;
-import store.Lifecycles;
 
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +45,6 @@ import java.util.function.Consumer;
 public final class CachedReadings implements Readings {
     private final Inspection inspection = Inspection.always();
     private final SnapshotReads snapshots = new SnapshotReads(inspection);
-    private final Map<String, List<Problem>> dangers = new HashMap<>();
     private final Map<String, Optional<KeyCopy>> served = new HashMap<>();
 
     private final Map<Path, Position> positions = new HashMap<>();
@@ -163,12 +158,6 @@ public final class CachedReadings implements Readings {
                     Revisions.read(database, listener);
                     return listener;
                 });
-    }
-
-    @Override
-    public List<Problem> lifecycleDangers(BackupStore store, Instant now) {
-        return dangers.computeIfAbsent(
-                store.url(), url -> Lifecycles.dangers(connection, List.of(store), now));
     }
 
     @Override

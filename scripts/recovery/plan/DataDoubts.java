@@ -12,6 +12,8 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Trashed;
 
+import store.MarkerFile;
+
 import tags.ProblemCode;
 
 import java.time.Instant;
@@ -97,8 +99,8 @@ record DataDoubts(RebuildSources sources, Observation now) {
             later.ranking().best().ifPresent(copy -> notes.add(alsoReset(later.trashed(), copy)));
         }
         now.store(Reset.ETCD)
-                .ifPresent(store ->
-                        notes.addAll(sources.readings().lifecycleDangers(store, now.time())));
+                .flatMap(store -> MarkerFile.danger(store, now.time(), Problem.Severity.WARNING))
+                .ifPresent(notes::add);
         List<String> evidence = new ArrayList<>();
         if (!reset.olderCopies().isEmpty()) {
             evidence.add(

@@ -9,7 +9,6 @@ import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
 
-import report.Problem;
 
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
@@ -22,9 +21,7 @@ import scripts.recovery.state.UnusableCopy;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-import store.BackupStore;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,8 +68,6 @@ public interface Readings {
     /** Whether the restore has left out keys of the data that it replaced. */
     boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy;
 
-    /** The lifecycle rules that will delete etcd-manager's files. */
-    List<Problem> lifecycleDangers(BackupStore store, Instant now);
 
     /** The end of the WAL under this token. Empty if it is missing or damaged. */
     Optional<Log> wal(String etcd, MemberDisk member, String token) throws Halt;

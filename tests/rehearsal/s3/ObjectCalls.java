@@ -42,6 +42,9 @@ final class ObjectCalls {
         headers.putAll(Map.of("ETag", version.etag(), "Last-Modified", DateTimeFormatter.RFC_1123_DATE_TIME.format(
                 version.at().atZone(ZoneOffset.UTC)), "Accept-Ranges", "bytes", "x-amz-server-side-encryption", "AES256"));
         identify(version, headers);
+        if (request.asked("versionId").isEmpty()) {
+            Expiration.of(buckets.asked(request), version).ifPresent(expiry -> headers.put("x-amz-expiration", expiry.header()));
+        }
         byte[] bytes = version.bytes();
         Optional<String> range = request.header("range");
         if (range.isPresent() || !request.header("x-amz-checksum-mode").orElse("").equals("ENABLED")) {

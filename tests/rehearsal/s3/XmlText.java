@@ -67,7 +67,7 @@ final class XmlText {
         return elements(of.getElementsByTagName(name)).stream().findFirst().map(Element::getTextContent);
     }
 
-    private static List<Element> elements(NodeList nodes) {
+    static List<Element> elements(NodeList nodes) {
         return new ArrayList<>(IntStream.range(0, nodes.getLength()).mapToObj(n -> (Element) nodes.item(n)).toList());
     }
 }

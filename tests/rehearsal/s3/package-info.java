@@ -1,6 +1,7 @@
 //SOURCES Bucket.java
 //SOURCES BucketCalls.java
 //SOURCES Checksums.java
+//SOURCES Expiration.java
 //SOURCES Listing.java
 //SOURCES MultipartCalls.java
 //SOURCES ObjectCalls.java
