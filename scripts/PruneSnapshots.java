@@ -73,6 +73,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -174,8 +175,12 @@ public final class PruneSnapshots extends ReportingCommand {
         refuseIfMissing(ops, situation, seen, snapshots);
 
         // Decide which snapshot sets stay, and whether anything forbids deleting the others.
-        Facts facts = isDeletedCluster ? withAttachedNodes(ops, seen) : withStateStore(ops, seen);
-        RetentionRules rules = rules(ops, situation, facts, snapshots);
+        Optional<ClusterState> state =
+                isDeletedCluster ? Optional.empty() : Optional.of(withStateStore(ops, seen));
+        Facts facts = state.map(ClusterState::facts).orElseGet(() -> withAttachedNodes(ops, seen));
+        Map<String, Instant> createdAt =
+                state.map(read -> read.store().createdAt()).orElse(Map.of());
+        RetentionRules rules = rules(ops, situation, facts, snapshots, createdAt);
         Retention retention = rules.decide(ops, facts);
         view = Optional.of(new RetentionView(retention, ops.report(), isVerbose(), ops.console()));
         RetentionReport explanation = new RetentionReport(ops, retention);
@@ -245,20 +250,24 @@ public final class PruneSnapshots extends ReportingCommand {
     }
 
     /** Adds what the state store says of the etcd clusters and their members. */
-    private Facts withStateStore(Context ops, Facts seen) {
+    private ClusterState withStateStore(Context ops, Facts seen) {
         String stateStore = stores.named(ops.console().env());
         List<String> clusters = List.of(ops.namedCluster());
         ClusterState state =
                 ops.loader().loadFleet(seen, clusters, stateStore, ContentReader.NONE).getFirst();
         state.store().problems().forEach(ops.report()::add);
-        return state.facts();
+        return state;
     }
 
     /**
      * Refuses an unknown --keep-set. Unless the cluster was deleted, checks the clock and KMS keys.
      */
     private RetentionRules rules(
-            Context ops, Situation situation, Facts facts, List<Snapshot> snapshots) {
+            Context ops,
+            Situation situation,
+            Facts facts,
+            List<Snapshot> snapshots,
+            Map<String, Instant> createdAt) {
         keep.resolveNames(set -> ops.names().set(set, ops.namedCluster(), snapshots));
         Instant now = isDeletedCluster ? ops.report().startedAt() : ops.now();
         Set<String> unusableKeys = Set.of();
@@ -276,6 +285,7 @@ public final class PruneSnapshots extends ReportingCommand {
                 onlyCopies,
                 isUnreviewed,
                 unusableKeys,
+                createdAt,
                 now);
     }
 

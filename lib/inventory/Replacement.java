@@ -50,6 +50,13 @@ public record Replacement(SnapshotSet last, Optional<SnapshotSet> next, List<Vol
         return found;
     }
 
+    /** The snapshot sets from before etcd-manager replaced the data on the same volumes. */
+    public static List<SnapshotSet> before(Instant createdAt, List<SnapshotSet> sets) {
+        return sets.stream()
+                .filter(set -> set.newestStartAt().orElseThrow().isBefore(createdAt))
+                .toList();
+    }
+
     /** When the new volumes were created, or else first seen. */
     public Instant at() {
         return createdAt().orElseGet(() -> next.orElse(last).newestStartAt().orElseThrow());

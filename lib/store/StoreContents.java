@@ -5,9 +5,12 @@ import cluster.Clusters;
 import report.Problem;
 import report.Problem.Severity;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,6 +54,13 @@ public record StoreContents(
     /** Adds the spec's members, and the times at which backups show that a quorum was up. */
     public Clusters addTo(Clusters index) {
         return index.withStore(BackupStore.served(backups()), spec.members());
+    }
+
+    /** By etcd cluster, when etcd-manager created it. */
+    public Map<String, Instant> createdAt() {
+        Map<String, Instant> times = new HashMap<>();
+        backups().forEach(store -> times.put(store.etcd(), store.markerFile().createdAt()));
+        return times;
     }
 
     public boolean covers(Collection<String> etcds) {

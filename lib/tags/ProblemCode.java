@@ -237,7 +237,7 @@ public enum ProblemCode implements ReportCode {
     MEMBERS_DISAGREE("the serving members have different data, and no majority of independent copies agrees; recover adds no member",
             "choose a member: recover --to VOLUME. See runbooks/restore-troubleshooting.md, Members disagree"),
     CLUSTER_RESET("etcd-manager has replaced main with an empty etcd cluster or a part of a backup; the old data is in data-trashcan, or in earlier backups."
-                    + " Without --inspect: blank volumes have replaced the old ones in the last 30 days",
+                    + " Without --inspect: in the last 30 days, blank volumes have replaced the old ones, or etcd-cluster-created was written anew",
             "restore the old data with recover, or confirm the present data with the printed command. See runbooks/cluster-reset.md"),
     COPY_UNREAD("this machine, the network or a node failed while a copy was read; it may have the newest data, so no older copy is used without a confirmation",
             "remove the cause and run recover again, or accept an older copy with --to"),

@@ -1,8 +1,10 @@
 package scripts.backups;
 
 import account.Snapshot;
+import account.SnapshotRecord;
 import account.Volume;
 
+import cluster.BlankSuspects;
 import cluster.EtcdCluster;
 import cluster.Facts;
 
@@ -20,13 +22,17 @@ import report.Problem;
 import sets.ConfirmedData;
 import sets.SnapshotSet;
 
+import store.BackupStore;
+
+import tags.OwnTags;
 import tags.ProblemCode;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports the dangers that EC2 shows for the volumes of an etcd cluster whose sets look fresh. */
+/** Reports the dangers to the volumes of an etcd cluster whose sets look fresh. */
 public record VolumeDangers(Facts facts, Context ops) {
     /**
      * EC2 allows five pending snapshots of a volume, and counts failed ones until they are deleted
@@ -34,23 +40,104 @@ public record VolumeDangers(Facts facts, Context ops) {
      */
     private static final int NEARLY_BLOCKED = 4;
 
-    public void checkForReset(EtcdCluster etcd, Freshness sets) {
+    /** An added etcd cluster's volumes stay blank until a rolling update, but not for this long. */
+    private static final Duration LONGEST_BLANK = Duration.ofDays(30);
+
+    /**
+     * Reports that blank volumes have replaced the old ones, or that etcd-manager has created an
+     * empty cluster on volumes that had data.
+     *
+     * @param store empty if it was not read
+     */
+    public void checkForReset(EtcdCluster etcd, Freshness sets, Optional<BackupStore> store) {
         if (etcd.etcd().equals("events")) {
             return; // Its contents are expendable.
         }
         List<SnapshotSet> withData =
                 sets.all().stream().filter(SnapshotSet::hasCompletedQuorum).toList();
-        Instant earliest = ops.report().startedAt().minus(ConfirmedData.AFTER_RESET);
-        Instant since = ConfirmedData.at(sets.all()).filter(earliest::isBefore).orElse(earliest);
+        // Creating a cluster on blank volumes is no second reset, even after its confirmation.
+        int sinceBlank = withData.size();
         for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
-            if (at.filter(since::isBefore).isPresent()
-                    && !isDataCompared(sets, replacement.last(), at.get())) {
-                int last = withData.indexOf(replacement.last());
-                reportReset(etcd, withData.subList(last, withData.size()), at.get());
+            if (at.isEmpty()) {
+                continue;
+            }
+            int last = withData.indexOf(replacement.last());
+            if (isUnconfirmed(sets, replacement.last(), at.get())) {
+                List<SnapshotSet> old = withData.subList(last, withData.size());
+                String ifLost = "runbooks/cluster-deleted.md, Blank volumes already exist";
+                reportReset("Blank volumes replaced those of", etcd, old, at.get(), ifLost);
                 return;
             }
+            sinceBlank = Math.min(sinceBlank, last);
         }
+        if (store.isPresent()) {
+            checkCreation(etcd, sets, withData.subList(0, sinceBlank), store.get());
+        }
+    }
+
+    private void checkCreation(
+            EtcdCluster etcd, Freshness sets, List<SnapshotSet> withData, BackupStore store) {
+        Instant at = store.markerFile().createdAt();
+        List<SnapshotSet> old = Replacement.before(at, withData);
+        boolean hadData =
+                old.stream().anyMatch(set -> wasInUse(set, at) || wasBackedUp(set, store, at));
+        if (hadData && !isRestoredSince(etcd, at) && isUnconfirmed(sets, old.getFirst(), at)) {
+            String what = "etcd-manager found no etcd-cluster-created file, and emptied";
+            reportReset(what, etcd, old, at, "runbooks/cluster-reset.md");
+        }
+    }
+
+    /** etcd-manager takes backups only of a cluster that it has formed. */
+    private boolean wasBackedUp(SnapshotSet set, BackupStore store, Instant createdAt) {
+        Instant firstVolumeAt =
+                set.parts().stream()
+                        .map(part -> facts.volume(part.sourceVolume()))
+                        .map(volume -> volume.map(Volume::createdAt).orElse(Instant.MIN))
+                        .min(Instant::compareTo)
+                        .orElseThrow();
+        return store.periodic().stream()
+                .flatMap(name -> BackupStore.time(name).stream())
+                .anyMatch(at -> at.isAfter(firstVolumeAt) && at.isBefore(createdAt));
+    }
+
+    /**
+     * Whatever deleted the file may have deleted the backups too. etcd-manager forms a cluster as
+     * soon as a quorum has mounted its volumes (v3.0.20260707, pkg/controller/newcluster.go).
+     */
+    private boolean wasInUse(SnapshotSet set, Instant createdAt) {
+        Instant by = createdAt.minus(BlankSuspects.ONE_RUN);
+        return set.snapshots().stream().filter(each -> wasOnNode(each, by)).count() >= set.quorum();
+    }
+
+    /** Only our own snapshots record whether a node had the volume. */
+    private boolean wasOnNode(Snapshot snapshot, Instant by) {
+        if (snapshot.tags().containsKey(OwnTags.AT_REST)) {
+            return false;
+        }
+        Optional<Volume> volume = facts.volume(snapshot.source());
+        return SnapshotRecord.isOwn(snapshot) && snapshot.startAt().isBefore(by)
+                || volume.flatMap(Volume::attachedAt).filter(by::isAfter).isPresent()
+                || volume.map(Volume::createdAt)
+                        .filter(by.minus(LONGEST_BLANK)::isAfter)
+                        .isPresent();
+    }
+
+    /** Whether a quorum has since been restored, and not from snapshots of the empty cluster. */
+    private boolean isRestoredSince(EtcdCluster etcd, Instant at) {
+        long restored =
+                etcd.volumes().stream()
+                        .filter(volume -> !volume.snapshot().isEmpty())
+                        .filter(volume -> volume.createdAt().isAfter(at))
+                        .filter(volume -> facts.beganWith(volume).filter(at::isBefore).isEmpty())
+                        .count();
+        return restored >= etcd.quorum();
+    }
+
+    private boolean isUnconfirmed(Freshness sets, SnapshotSet old, Instant resetAt) {
+        Instant earliest = ops.report().startedAt().minus(ConfirmedData.AFTER_RESET);
+        Instant since = ConfirmedData.at(sets.all()).filter(earliest::isBefore).orElse(earliest);
+        return since.isBefore(resetAt) && !isDataCompared(sets, old, resetAt);
     }
 
     /** With --inspect, {@link ResetWatch} compares main's new data with the old. */
@@ -62,16 +149,18 @@ public record VolumeDangers(Facts facts, Context ops) {
                 && latest.filter(replacedAt::isBefore).isPresent();
     }
 
-    private void reportReset(EtcdCluster etcd, List<SnapshotSet> old, Instant at) {
+    private void reportReset(
+            String what, EtcdCluster etcd, List<SnapshotSet> old, Instant at, String runbook) {
         String summary =
-                ("Blank volumes replaced those of %s of %s at %s UTC. Unless a backup was restored"
-                                + " onto them, later backups are of an empty cluster. The last"
-                                + " snapshot set of the old volumes is %s.")
+                ("%s %s of %s at %s UTC. Unless its data was restored since, later backups are of"
+                                + " an empty cluster. The last snapshot set from before is %s.")
                         .formatted(
-                                etcd.etcd(), etcd.cluster(), TimeText.minute(at), old.get(0).set());
-        String ifLost =
-                "check your objects. If they are gone, see runbooks/cluster-deleted.md, Blank"
-                        + " volumes already exist";
+                                what,
+                                etcd.etcd(),
+                                etcd.cluster(),
+                                TimeText.minute(at),
+                                old.getFirst().set());
+        String ifLost = "check your objects. If they are gone, see " + runbook;
         new ResetAdvice(ops, etcd.cluster()).report(summary, ifLost, old);
     }
 

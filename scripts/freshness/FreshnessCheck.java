@@ -172,7 +172,8 @@ public final class FreshnessCheck {
             }
             dangers.checkFailedSnapshots(
                     etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
-            result.ifPresent(sets -> dangers.checkForReset(etcd, sets));
+            var store = cluster.store().flatMap(contents -> contents.backupsOf(etcd.etcd()));
+            result.ifPresent(sets -> dangers.checkForReset(etcd, sets, store));
         }
     }
 

@@ -175,6 +175,20 @@ final class EtcdRetention {
         }
     }
 
+    /** The same holds if etcd-manager has created an empty cluster on the old volumes. */
+    void keepLastBefore(Instant createdAt, Instant now) {
+        if (now.isBefore(createdAt.plus(ConfirmedData.AFTER_RESET))) {
+            String detail =
+                    "kept for %d days as the last snapshot set before etcd-manager created a cluster"
+                            .formatted(ConfirmedData.AFTER_RESET.toDays());
+            for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
+                Replacement.before(createdAt, sets).stream()
+                        .findFirst()
+                        .ifPresent(last -> keep(last.set(), new SetReason("old data", detail)));
+            }
+        }
+    }
+
     private void keep(String set, SetReason reason) {
         reasons.computeIfAbsent(set, name -> new ArrayList<>()).add(reason);
     }

@@ -45,13 +45,15 @@ public final class RetentionPlanner {
      * @param judged today's etcd clusters
      * @param snapshots every snapshot with a record of the kops cluster, with all its tags
      * @param unusable KMS keys with which nothing can be made from a snapshot
+     * @param createdAt by etcd cluster, when etcd-manager created it, if the state store tells
      */
     public record Seen(
             Facts facts,
             List<EtcdCluster> judged,
             List<Snapshot> snapshots,
             Protection.Holds holds,
-            Set<String> unusable) {
+            Set<String> unusable,
+            Map<String, Instant> createdAt) {
         /** Somebody else's copies are not ours to delete, and may go at any time. */
         public Seen {
             snapshots = snapshots.stream().filter(s -> !SnapshotRecord.isCopyByOthers(s)).toList();
@@ -183,6 +185,7 @@ public final class RetentionPlanner {
         current().forEach(etcd -> ofCurrent.putAll(etcd.restorableTimes()));
         for (EtcdRetention etcd : etcds) {
             etcd.keepByPolicy(policy, removed.contains(etcd.etcd()) ? ofCurrent : Map.of());
+            etcd.keepLastBefore(seen.createdAt.getOrDefault(etcd.etcd(), Instant.EPOCH), now);
         }
     }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -29,6 +30,7 @@ import java.util.Set;
  *
  * @param isUnreviewed whether --yes was given without --plan
  * @param unusableKeys the KMS keys with which no volume can be created
+ * @param createdAt by etcd cluster, when etcd-manager created it, if the state store tells
  * @param now the time of every decision, so that a long run does not change its own plan
  */
 public record RetentionRules(
@@ -39,6 +41,7 @@ public record RetentionRules(
         boolean onlyCopies,
         boolean isUnreviewed,
         Set<String> unusableKeys,
+        Map<String, Instant> createdAt,
         Instant now) {
 
     /** Where the cluster runs. That decides when nothing may be deleted at all. */
@@ -65,7 +68,7 @@ public record RetentionRules(
         Protection.Holds holds =
                 new Protection.Holds(queries.lockedSnapshots(), ops.loader().imagesOf(snapshots));
         RetentionPlanner.Seen seen =
-                new RetentionPlanner.Seen(facts, etcds, snapshots, holds, unusableKeys);
+                new RetentionPlanner.Seen(facts, etcds, snapshots, holds, unusableKeys, createdAt);
 
         boolean keepsOriginals = onlyCopies || situation == Situation.BACKUP_REGION;
         RetentionPlanner planner = new RetentionPlanner(policy, cluster, seen, keepsOriginals, now);
