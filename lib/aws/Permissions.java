@@ -3,6 +3,7 @@ package aws;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -218,9 +219,10 @@ public final class Permissions {
                     List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.cluster().isEmpty() ? List.of() : cluster(t)),
                             new If("String", "aws:ResourceTag/" + OwnTags.SET, t -> List.of(ANY))),
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
-            row("ReadOtherToolsSnapshots", t -> t.is(VERIFY_SETS) && readsData(t), Permissions::snapshots,
-                    List.of(OF_NODE, new If("String", "aws:ResourceTag/" + LiveTags.ROLE_MASTER, t -> List.of(ANY))),
-                    "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
+            otherToolsSnapshots("Main"),
+            otherToolsSnapshots("Events"),
+            otherToolsSnapshots("Cilium"),
+            otherToolsSnapshots("Leases"),
             // With --inspect, the newest snapshot of each volume is read, whoever took it.
             row("ReadSnapshots", t -> !t.is(VERIFY_SETS) && readsData(t), t -> List.of(t.arn("ec2", ":snapshot/*")), List.of(),
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
@@ -236,6 +238,17 @@ public final class Permissions {
     private static Row row(String name, Predicate<Task> when, Function<Task, List<String>> resources, List<If> conditions,
                            String... actions) {
         return new Row(name, when, resources, conditions, List.of(actions));
+    }
+
+    /**
+     * A node's root volume has the tags of the cluster and the role too, and holds the CA's key (kops v1.36.2,
+     * launchtemplate_target_api.go; nodeup/pkg/model/kube_controller_manager.go). A condition's key takes no wildcard, so each
+     * etcd cluster needs a statement.
+     */
+    private static Row otherToolsSnapshots(String etcd) {
+        String key = "aws:ResourceTag/" + EtcdTag.key(etcd.toLowerCase(Locale.ROOT));
+        return row("Read" + etcd + "Snapshots", t -> t.is(VERIFY_SETS) && readsData(t), Permissions::snapshots,
+                List.of(OF_NODE, new If("String", key, t -> List.of(ANY))), "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock");
     }
 
     private static If ofCluster(String tag) {

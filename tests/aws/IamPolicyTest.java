@@ -1,6 +1,5 @@
 package aws;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +42,6 @@ import practice.Refusal;
 import practice.Settings;
 import practice.World;
 import practice.Worlds;
-import referee.RefereeEndpoint;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -69,8 +68,6 @@ class IamPolicyTest {
     private static final String DOOMED = "arn:aws:kms:eu-central-1:123456789012:key/00000000-0000-0000-0000-000000000000";
     private static final Settings QUICK = RestoreFixture.quick().keyState(DOOMED, "PendingDeletion");
     private static final String STORE = "s3://my-kops-state";
-    private static final String BY_TAG = "<LifecycleConfiguration><Rule><ID>temporary</ID><Status>Enabled</Status><Filter><Tag><Key>temporary</Key>"
-            + "<Value>yes</Value></Tag></Filter><Expiration><Days>1</Days></Expiration></Rule></LifecycleConfiguration>";
 
     @TempDir
     private Path folder;
@@ -117,7 +114,9 @@ class IamPolicyTest {
         String main = single.snapshots().stream().filter(s -> "main".equals(s.tags().get("etcd-ops/etcd"))).findFirst()
                 .orElseThrow().id();
         World takenDuringRollback = FixTagsFixture.mainC(v -> v.tag("etcd-ops/run", "s1.1").tag("etcd-ops/state", "rolled-back"));
-        World byOtherTool = taken.withSnapshots(s -> s.tags(THREE.volume(s.volumeId()).tags()));
+        World four = Worlds.kops(C, Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main", "events", "cilium", "leases"),
+                new LinkedHashMap<>(Map.of("a", Worlds.REGION + "a")));
+        World byOtherTool = RestoreFixture.withSet(four).withSnapshots(s -> s.tags(four.volume(s.volumeId()).tags()));
         World sets = THREE;
         for (int hours = 1; hours < 5; hours++) {
             sets = sets.plus(Worlds.set("h" + hours, THREE, Instant.now().minus(Duration.ofHours(hours))));
@@ -176,7 +175,6 @@ class IamPolicyTest {
     private String end(Row row, World world, String policy) {
         try (Cloud cloud = Cloud.start(world, QUICK.disks(oneBlock()))) {
             row.before.accept(Harness.in(cloud));
-            assertDoesNotThrow(() -> RefereeEndpoint.local(cloud.endpoint()).s3("PUT /my-kops-state?lifecycle", Worlds.REGION, Map.of(), BY_TAG));
             cloud.refuse(new Refusal.EncryptedBuckets());
             cloud.policy(policy);
             Harness.Ran ran = row.run(cloud);

@@ -18,6 +18,8 @@ import scripts.recovery.nodes.NodeCommands;
 
 import support.Harness;
 
+import tags.EtcdTag;
+
 import tools.jackson.databind.ObjectMapper;
 
 import java.util.HashMap;
@@ -115,6 +117,30 @@ class PolicyLimitsTest {
             assertTrue(all.allows(onSnapshot(action, "other.tld")));
             assertFalse(all.allows(new Question(action, SNAPSHOT, Map.of())));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--inspect", "--start"})
+    void verify_snapshots_reads_other_tools_snapshots_of_etcd_volumes_only(String option) {
+        Policy one = policy(tool.verifySnapshots("--cluster", C, option, "--iam-policy"));
+        Policy all = policy(tool.verifySnapshots(option, "--iam-policy"));
+        for (String etcd : EtcdTag.KNOWN_ETCDS) {
+            assertTrue(one.allows(readWithTag(C, EtcdTag.key(etcd))), etcd);
+            assertFalse(one.allows(readWithTag("other.tld", EtcdTag.key(etcd))), etcd);
+            assertTrue(all.allows(readWithTag("other.tld", EtcdTag.key(etcd))), etcd);
+        }
+        Question ofRootVolume = readWithTag(C, "k8s.io/role/control-plane");
+        assertFalse(one.allows(ofRootVolume) || all.allows(ofRootVolume));
+    }
+
+    private static Question readWithTag(String cluster, String key) {
+        return new Question(
+                "ebs:GetSnapshotBlock",
+                SNAPSHOT,
+                Map.ofEntries(
+                        Map.entry("aws:ResourceTag/KubernetesCluster", List.of(cluster)),
+                        Map.entry("aws:ResourceTag/k8s.io/role/master", List.of("1")),
+                        Map.entry("aws:ResourceTag/" + key, List.of("1"))));
     }
 
     @Test
