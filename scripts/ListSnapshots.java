@@ -145,7 +145,7 @@ public final class ListSnapshots extends ReportingCommand {
         try {
             return ops.session().queries().lockedSnapshots();
         } catch (AwsFailure failure) {
-            ops.loader().noteUnknown("", failure.getMessage());
+            ops.loader().noteUnknown("", failure.getMessage(), "ec2:DescribeLockedSnapshots");
             return Set.of();
         }
     }

@@ -68,6 +68,11 @@ public final class AwsFailure extends RuntimeException {
         this.permanent = permanent;
     }
 
+    /** Whether the text has the error code of a missing permission. */
+    public static boolean namesDenial(String text) {
+        return DENIALS.stream().anyMatch(text::contains);
+    }
+
     public static AwsFailure noRegion(String doing) {
         return new AwsFailure(Kind.NO_REGION, doing, ProblemCode.NO_REGION.word(),
                 "no AWS region is configured", null);

@@ -25,7 +25,6 @@ import output.EtcdReport;
 import report.Foreseen;
 import report.Outcome;
 import report.Problem;
-import report.Problem.Severity;
 
 import store.StateStoreReader;
 import store.StoreContents;
@@ -161,7 +160,7 @@ public record ClusterStateLoader(
                 known = known.withSign(impaired.volume(), impaired.sign());
             }
         } catch (AwsFailure failure) {
-            noteUnknown("", failure.getMessage());
+            noteUnknown("", failure.getMessage(), "ec2:DescribeVolumeStatus");
         }
         for (String cluster : clusters) {
             index.volumes(cluster).stream()
@@ -242,19 +241,25 @@ public record ClusterStateLoader(
         try {
             return session.queries().imagesOf(snapshots.stream().map(Snapshot::id).toList());
         } catch (AwsFailure failure) {
-            noteUnknown("", failure.getMessage());
+            noteUnknown("", failure.getMessage(), "ec2:DescribeImages");
             return Map.of();
         }
     }
 
     public void noteUnreadKey(String key, String errorCode) {
-        noteUnknown(key, "cannot describe KMS key " + key + ": " + errorCode);
+        String why = "cannot describe KMS key " + key + ": " + errorCode;
+        noteUnknown(key, why, "kms:DescribeKey in your role and in the key policy");
     }
 
-    /** Notes that AWS did not return a detail. That fails only a check. */
-    public void noteUnknown(String resource, String why) {
-        ProblemCode code = ProblemCode.UNTOLD;
-        report.add(new Problem(code.word(), Severity.NOTE, resource, why, code.remedy()));
+    /**
+     * Notes that AWS did not return a detail. That fails only a check.
+     *
+     * @param why names AWS's error code
+     * @param permission what the read needs
+     */
+    public void noteUnknown(String resource, String why, String permission) {
+        String hint = AwsFailure.namesDenial(why) ? "allow " + permission : "run the command again";
+        report.add(Problem.note(ProblemCode.UNTOLD, resource, why, hint));
     }
 
     /** Checks one cluster and reports the problems with its volumes. */

@@ -51,7 +51,8 @@ public final class BackupFindings {
         return new Problem(ProblemCode.STORE_UNREAD.word(), severity, stateStore,
                 "The state store " + stateStore + " does not contain the cluster " + cluster + ", so etcd-manager's files were not"
                         + " checked. Set --state-store or KOPS_STATE_STORE to the cluster's own bucket and prefix, without the cluster's"
-                        + " name. If the cluster was deleted, do not run kops update yet, and see runbooks/cluster-deleted.md",
+                        + " name. If your clusters have different state stores, check each with --cluster and its own --state-store."
+                        + " If the cluster was deleted, do not run kops update yet, and see runbooks/cluster-deleted.md",
                 "kops get clusters --state " + CommandWords.quoted(stateStore));
     }
 

@@ -14,7 +14,7 @@ public enum ProblemCode implements ReportCode {
     MADE_ANEW("the quorum's volumes were recreated empty after the members had data; an S3 restore may have filled them",
             "do not restore anything if kubectl get namespaces shows your namespaces; you can also check with --state-store s3://BUCKET"),
     UNTOLD("AWS did not return volume status, KMS key state, snapshot locks or AMI snapshot usage; that fails the verify commands, and no other",
-            "allow ec2:DescribeVolumeStatus, kms:DescribeKey, ec2:DescribeLockedSnapshots and ec2:DescribeImages"),
+            "allow the action that the hint names, or run the command again if nothing was denied"),
     UNKNOWN_ETCD("kops does not support this etcd cluster name", ""),
     VALUE_IGNORED("a tag or a file in the state store has a name or version that kops, etcd and etcd-ops do not write; it is ignored",
             "find out who wrote it, then correct or remove it"),

@@ -114,7 +114,9 @@ public final class SetCopy {
         if (options.isYes() && wasComplete) {
             List<String> copies =
                     first.plan().changes().stream().map(PlannedChange::resource).toList();
-            copier.finishLocks(copies, why -> ops.loader().noteUnknown(chosen.name(), why));
+            String permission = "ec2:DescribeLockedSnapshots";
+            copier.finishLocks(
+                    copies, why -> ops.loader().noteUnknown(chosen.name(), why, permission));
         }
         return result;
     }

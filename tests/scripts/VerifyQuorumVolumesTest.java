@@ -156,6 +156,8 @@ class VerifyQuorumVolumesTest {
             cloud.fault(Fault.next("DescribeKey", Fault.Kind.DENIED));
             Harness.Ran ran = Harness.in(cloud).verify();
             assertEquals(List.of("UNTOLD", "UNTOLD"), ran.mustEnd("unknown", 22).errors());
+            assertEquals(List.of("allow ec2:DescribeVolumeStatus", "allow kms:DescribeKey in your role and in the key policy"),
+                    ran.texts("problems", "hint").stream().filter(hint -> hint.startsWith("allow")).toList());
         }
     }
 

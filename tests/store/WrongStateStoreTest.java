@@ -64,6 +64,7 @@ class WrongStateStoreTest {
             Harness.Ran snapshots = harness.snapshotAll();
             for (Harness.Ran ran : List.of(harness.verify(), harness.verifySnapshots())) {
                 assertEquals(List.of("STORE_UNREAD"), ran.mustEnd("unknown", 22).errors());
+                assertTrue(ran.out().contains("--cluster and its own --state-store"), ran.shown());
                 mustSayAbsent(ran, "s3://staging");
             }
             for (Harness.Ran ran :

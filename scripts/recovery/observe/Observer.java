@@ -157,10 +157,13 @@ public final class Observer {
         named.removeIf(node -> !stopNodes.contains(node.id()) || record.hasForceStopped(node.id()));
         List<Instance> toStop = new ArrayList<>(named);
         state = afterStop(state, named);
+        String permission = "autoscaling:DescribeAutoScalingGroups";
         List<Instance> leaving =
                 new ArrayList<>(
                         terminations.among(
-                                state.facts(), cluster, why -> loader.noteUnknown("", why)));
+                                state.facts(),
+                                cluster,
+                                why -> loader.noteUnknown("", why, permission)));
         Facts present = state.facts();
         state = afterTermination(state, leaving);
         leaving.removeIf(node -> !Terminations.isInTheWay(node, present));
