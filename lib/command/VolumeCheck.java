@@ -57,7 +57,7 @@ public record VolumeCheck(Context ops, ClusterState state) {
         store.problems().forEach(ops.report()::add);
         Set<String> unformed =
                 etcds.stream().filter(this::isUnformed).map(EtcdCluster::etcd).collect(Collectors.toSet());
-        for (Problem problem : ControlFiles.check(ops.session().connection(), store, ops.now(), unformed)) {
+        for (Problem problem : ControlFiles.check(store, ops.now(), unformed)) {
             String etcd = store.covers(List.of(problem.resource())) ? problem.resource() : "";
             ops.report().about(state.cluster(), etcd, () -> ops.report().add(problem));
         }

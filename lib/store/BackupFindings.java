@@ -27,7 +27,7 @@ public final class BackupFindings {
     public static List<Problem> dangers(BackupStore store, Severity severity) {
         List<Problem> dangers = new ArrayList<>();
         String marker = store.markerUrl();
-        String write = "echo '{\"timestamp\":1}' | aws s3 cp - " + CommandWords.quoted(marker) + StoreAcl.of(System.getenv()).option();
+        String write = store.markerFile().writeCommand(marker);
         if (store.marker() == BackupStore.Marker.MISSING) {
             dangers.add(new Problem(ProblemCode.MARKER_MISSING.word(), severity, store.etcd(), marker
                     + " is missing. Without it, etcd-manager creates a new cluster and moves the data on every volume to data-trashcan",
@@ -51,7 +51,8 @@ public final class BackupFindings {
         return new Problem(ProblemCode.STORE_UNREAD.word(), severity, stateStore,
                 "The state store " + stateStore + " does not contain the cluster " + cluster + ", so etcd-manager's files were not"
                         + " checked. Set --state-store or KOPS_STATE_STORE to the cluster's own bucket and prefix, without the cluster's"
-                        + " name. If the cluster was deleted, do not run kops update yet, and see runbooks/cluster-deleted.md",
+                        + " name. If your clusters have different state stores, check each with --cluster and its own --state-store."
+                        + " If the cluster was deleted, do not run kops update yet, and see runbooks/cluster-deleted.md",
                 "kops get clusters --state " + CommandWords.quoted(stateStore));
     }
 

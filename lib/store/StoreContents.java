@@ -5,9 +5,12 @@ import cluster.Clusters;
 import report.Problem;
 import report.Problem.Severity;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,7 +19,7 @@ import java.util.Optional;
  * @param url the state store; empty if none was named
  * @param base where kops writes the files that nodes read
  * @param entries one for each etcd cluster that was requested
- * @param damage a warning for each damaged or oversized file
+ * @param damage a problem for each damaged, oversized or unread file
  * @param lacksCluster whether the store is readable but does not contain the cluster
  */
 public record StoreContents(
@@ -51,6 +54,13 @@ public record StoreContents(
     /** Adds the spec's members, and the times at which backups show that a quorum was up. */
     public Clusters addTo(Clusters index) {
         return index.withStore(BackupStore.served(backups()), spec.members());
+    }
+
+    /** By etcd cluster, when etcd-manager created it. */
+    public Map<String, Instant> createdAt() {
+        Map<String, Instant> times = new HashMap<>();
+        backups().forEach(store -> times.put(store.etcd(), store.markerFile().createdAt()));
+        return times;
     }
 
     public boolean covers(Collection<String> etcds) {

@@ -14,7 +14,7 @@ public enum ProblemCode implements ReportCode {
     MADE_ANEW("the quorum's volumes were recreated empty after the members had data; an S3 restore may have filled them",
             "do not restore anything if kubectl get namespaces shows your namespaces; you can also check with --state-store s3://BUCKET"),
     UNTOLD("AWS did not return volume status, KMS key state, snapshot locks or AMI snapshot usage; that fails the verify commands, and no other",
-            "allow ec2:DescribeVolumeStatus, kms:DescribeKey, ec2:DescribeLockedSnapshots and ec2:DescribeImages"),
+            "allow the action that the hint names, or run the command again if nothing was denied"),
     UNKNOWN_ETCD("kops does not support this etcd cluster name", ""),
     VALUE_IGNORED("a tag or a file in the state store has a name or version that kops, etcd and etcd-ops do not write; it is ignored",
             "find out who wrote it, then correct or remove it"),
@@ -122,10 +122,8 @@ public enum ProblemCode implements ReportCode {
             "rewrite the file (see runbooks/restore-troubleshooting.md, State store problems)"),
     MARKER_EXPIRES("an S3 lifecycle rule will delete control/etcd-cluster-created, so etcd-manager would discard all data",
             "exclude control/ from the rule"),
-    BACKUPS_ARCHIVED("an S3 lifecycle rule moves backups to Glacier, which etcd-manager cannot read; restoring one moves every"
-                    + " member's data aside, then fails", "exclude the backups from the rule"),
-    RULES_UNREAD("the bucket's lifecycle rules are unreadable; one could delete etcd-manager's files",
-            "allow s3:GetLifecycleConfiguration, and s3:GetObjectTagging for tag-based rules"),
+    BACKUPS_ARCHIVED("older S3 backups are in Glacier, which etcd-manager cannot read; restoring one moves every"
+                    + " member's data aside, then fails", "exclude the backups from the bucket's lifecycle rule"),
     COMMAND_WAITING("a restore command is pending in etcd-manager's backup store and would overwrite restored data",
             "delete it with etcd stopped, because it may have started: sh runbooks/commands.sh cancel_restore BACKUP"),
     OTHER_VERSION("the restored data's etcd version differs from etcd-manager's spec",
@@ -239,7 +237,7 @@ public enum ProblemCode implements ReportCode {
     MEMBERS_DISAGREE("the serving members have different data, and no majority of independent copies agrees; recover adds no member",
             "choose a member: recover --to VOLUME. See runbooks/restore-troubleshooting.md, Members disagree"),
     CLUSTER_RESET("etcd-manager has replaced main with an empty etcd cluster or a part of a backup; the old data is in data-trashcan, or in earlier backups."
-                    + " Without --inspect: blank volumes have replaced the old ones in the last 30 days",
+                    + " Without --inspect: in the last 30 days, blank volumes have replaced the old ones, or etcd-cluster-created was written anew",
             "restore the old data with recover, or confirm the present data with the printed command. See runbooks/cluster-reset.md"),
     COPY_UNREAD("this machine, the network or a node failed while a copy was read; it may have the newest data, so no older copy is used without a confirmation",
             "remove the cause and run recover again, or accept an older copy with --to"),

@@ -118,7 +118,11 @@ return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
         return store;
     }
 
-    boolean hasVolumes() {
+    Optional<BackupStore> backups(String etcd) {
+return store.flatMap(all -> all.backupsOf(etcd));
+}
+
+boolean hasVolumes() {
         return index.names().contains(name);
     }
 
@@ -134,7 +138,7 @@ boolean isBackupDue(String etcd) {
 Facts facts = index.facts();
 boolean isAdded = !EtcdTag.REQUIRED_ETCDS.contains(etcd)
 && etcd(etcd).filter(each -> VolumeUse.mayBeUnformed(facts, each)).isPresent();
-boolean hasBackup = store.flatMap(all -> all.backupsOf(etcd)).flatMap(BackupStore::newest).isPresent();
+boolean hasBackup = backups(etcd).flatMap(BackupStore::newest).isPresent();
 Instant lately = facts.readAt().minus(FIRST_BACKUP);
 return (!isAdded || hasBackup)
 && facts.runningNodes(name).stream().anyMatch(node -> !node.wasStartedAfter(lately));

@@ -163,15 +163,17 @@ needNewSet.add(cluster.name());
             missing.adviseOn(withoutVolumes);
         }
 
-        VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
-        for (EtcdCluster etcd : cluster.etcds()) {
-ops.report().about(cluster.name(), etcd.etcd(), () -> checkDangers(dangers, cluster, etcd, checked));
+        for (Freshness sets : checked) {
+ops.report().about(cluster.name(), sets.etcd(), () -> checkDangers(cluster, sets));
 }
 }
 
-private static void checkDangers(VolumeDangers dangers, CheckedCluster cluster, EtcdCluster etcd, List<Freshness> checked) {
+private void checkDangers(CheckedCluster cluster, Freshness sets) {
+VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
+for (EtcdCluster etcd : cluster.etcd(sets.etcd()).stream().toList()) {
 dangers.checkFailedSnapshots(etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
-checked.stream().filter(sets -> sets.etcd().equals(etcd.etcd())).forEach(sets -> dangers.checkForReset(etcd, sets));
+dangers.checkForReset(etcd, sets, cluster.backups(etcd.etcd()));
+}
 }
 
 /** Of volumes that may be empty, only if snapshot-all finds an S3 backup taken from them. */

@@ -38,7 +38,7 @@ ops.report().about(cluster.name(), etcd, () -> backups.check(store, etcd, cluste
     public void checkReset(ResetWatch resets, CheckedCluster cluster, List<Freshness> checked) {
         for (Freshness of : checked) {
             if (of.etcd().equals(ClusterIdentity.ETCD)) {
-                Optional<BackupStore> store = cluster.store().flatMap(all -> all.backupsOf(of.etcd()));
+                Optional<BackupStore> store = cluster.backups(of.etcd());
 ops.report().about(of.cluster(), of.etcd(), () -> resets.check(of, store));
             }
         }
