@@ -111,12 +111,12 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
 
     private List<EtcdCluster> check(Context ops, ClusterState state) {
         VolumeCheck volumes = new VolumeCheck(ops, state);
-List<EtcdCluster> etcds = volumes.checkVolumes();
-volumes.checkControlFiles(etcds);
+        List<EtcdCluster> etcds = volumes.checkVolumes();
+        volumes.checkControlFiles(etcds);
 
-ClusterCheck check = new ClusterCheck(ops, state, volumes.store());
-check.describeBackups(etcds);
-check.checkInitialization(etcds);
+        ClusterCheck check = new ClusterCheck(ops, state, volumes.store());
+        check.describeBackups(etcds);
+        check.checkInitialization(etcds);
         check.checkRestoreByHand(etcds);
         check.checkRecycleBin(etcds);
         check.suggestRecovery(etcds, inspection);

@@ -1,5 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Check that each cluster could be recovered now: its volumes, snapshots and S3 backups. Read-only.
+//DESCRIPTION Check that each cluster could be recovered now: its volumes, snapshots and S3
+// backups. Read-only.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
@@ -26,8 +27,9 @@
 
 package scripts;
 
-import cluster.EtcdCluster;
 import aws.Connection;
+
+import cluster.EtcdCluster;
 
 import command.ClusterOptions;
 import command.ClusterState;
@@ -82,7 +84,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The one check that a schedule runs. It fails for the volumes as verify-quorum-volumes does, and if no recent snapshot set or S3 backup can be restored to their members.
+ * The one check that a schedule runs. It fails for the volumes as verify-quorum-volumes does, and
+ * if no recent snapshot set or S3 backup can be restored to their members.
  */
 @Command(
         name = "verify-snapshots",
@@ -91,11 +94,11 @@ import java.util.Set;
         },
         exitCodeList = {
             "0:every member has a usable volume, every etcd cluster has a restorable snapshot set no older than --max-age, and nothing was found that endangers the data",
-"1:internal error, or JBang could not build the script",
+            "1:internal error, or JBang could not build the script",
             "2:usage error",
             "20:an etcd cluster has lost quorum, has two volumes for one member, or has no such snapshot set or recent S3 backup, or its data is in danger",
-"21:a member has no usable volume, a restart would lose the quorum or writes, a member's data is damaged, snapshots keep failing, or they exceed --max-skew",
-"22:something could not be read, the restore test could not run, or the metrics could not be written",
+            "21:a member has no usable volume, a restart would lose the quorum or writes, a member's data is damaged, snapshots keep failing, or they exceed --max-skew",
+            "22:something could not be read, the restore test could not run, or the metrics could not be written",
             "130:interrupted"
         },
         footer = {
@@ -167,17 +170,19 @@ public final class VerifySnapshots extends ReportingCommand {
         PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
         Checks checks = checks(ops);
         String stateStore = stores.named(ops.console().env());
-view = Optional.of(new FreshnessView(ops, checks.sets, checks.stores, !stateStore.isEmpty()));
+        view =
+                Optional.of(
+                        new FreshnessView(ops, checks.sets, checks.stores, !stateStore.isEmpty()));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
 
         Survey survey = Survey.read(ops, maxAge, stateStore);
         Set<Problem> ofVolumes = checkVolumes(ops, survey);
-for (String name : survey.clusters()) {
-ops.report().about(name, () -> check(ops, checks, survey, name));
-}
+        for (String name : survey.clusters()) {
+            ops.report().about(name, () -> check(ops, checks, survey, name));
+        }
 
-FreshnessReport report = new FreshnessReport(ops, survey, checks.sets, ofVolumes);
-Outcome outcome = report.conclude();
+        FreshnessReport report = new FreshnessReport(ops, survey, checks.sets, ofVolumes);
+        Outcome outcome = report.conclude();
         if (metrics != null) {
             report.writeMetrics(metrics, checks.stores.newestBackups(), checks.tests.failed());
         }
@@ -185,31 +190,32 @@ Outcome outcome = report.conclude();
     }
 
     /** Returns the problems that it has found. A backup region needs no volumes. */
-private static Set<Problem> checkVolumes(Context ops, Survey survey) {
-List<Problem> before = ops.report().problems();
-for (ClusterState state : survey.selected().values()) {
-if (!survey.hasOnlyCopies(state.cluster())) {
-new VolumeCheck(ops, state).checkVolumes();
-}
-}
-Set<Problem> found = new HashSet<>(ops.report().problems());
-before.forEach(found::remove);
-return found;
-}
+    private static Set<Problem> checkVolumes(Context ops, Survey survey) {
+        List<Problem> before = ops.report().problems();
+        for (ClusterState state : survey.selected().values()) {
+            if (!survey.hasOnlyCopies(state.cluster())) {
+                new VolumeCheck(ops, state).checkVolumes();
+            }
+        }
+        Set<Problem> found = new HashSet<>(ops.report().problems());
+        before.forEach(found::remove);
+        return found;
+    }
 
-private void check(Context ops, Checks checks, Survey survey, String name) {
-List<EtcdCluster> etcds = ops.report().status().of(name);
-if (survey.selected().containsKey(name)) {
-new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles(etcds);
-}
-CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, etcds);
+    private void check(Context ops, Checks checks, Survey survey, String name) {
+        List<EtcdCluster> etcds = ops.report().status().of(name);
+        if (survey.selected().containsKey(name)) {
+            new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles(etcds);
+        }
+        CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, etcds);
 
-// Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
+        // Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
         List<Freshness> latest = checks.sets.check(survey, cluster);
         if (start.isAsked()) {
             for (Freshness each : latest) {
-ops.report().about(name, each.etcd(), () -> each.counts().ifPresent(checks.tests::run));
-}
+                ops.report()
+                        .about(name, each.etcd(), () -> each.counts().ifPresent(checks.tests::run));
+            }
         }
         checks.stores.checkBackups(cluster, latest);
         if (inspection.isAsked()) {

@@ -369,18 +369,22 @@ public final class Ledger {
     }
 
     /**
-* A time at which the member already belonged to the etcd cluster, or {@link Instant#MAX} if unknown. kops creates the volumes of main and events together. It may add other etcd clusters later, so these count only from their own oldest volume.
-*/
-Instant existedAt(String etcd, String member) {
-Instant since = existedAt(member);
-if (EtcdTag.REQUIRED_ETCDS.contains(etcd)) {
-return since;
-}
-return Times.earliest(tagged(etcd), Volume::createdAt).filter(since::isBefore).orElse(since);
-}
+     * A time at which the member already belonged to the etcd cluster, or {@link Instant#MAX} if
+     * unknown. kops creates the volumes of main and events together. It may add other etcd clusters
+     * later, so these count only from their own oldest volume.
+     */
+    Instant existedAt(String etcd, String member) {
+        Instant since = existedAt(member);
+        if (EtcdTag.REQUIRED_ETCDS.contains(etcd)) {
+            return since;
+        }
+        return Times.earliest(tagged(etcd), Volume::createdAt)
+                .filter(since::isBefore)
+                .orElse(since);
+    }
 
-private Instant existedAt(String member) {
-List<Instant> created = new ArrayList<>(List.of(Instant.MAX));
+    private Instant existedAt(String member) {
+        List<Instant> created = new ArrayList<>(List.of(Instant.MAX));
         for (String etcd : List.of("main", "events")) {
             // Older volumes of the same member may be left-over copies.
             Times.latest(claiming(etcd, member), v -> facts.beganWith(v).orElse(v.createdAt()))

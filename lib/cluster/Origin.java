@@ -48,12 +48,13 @@ record Origin(
     }
 
     /** Whether the operator has confirmed that this volume has the cluster's data. */
-boolean isConfirmed() {
-return memberSnapshots.stream().filter(s -> s.source().equals(volume.id()))
-.anyMatch(s -> SnapshotRecord.isConfirming(s) && !SnapshotRecord.isMaybeEmpty(s));
-}
+    boolean isConfirmed() {
+        return memberSnapshots.stream()
+                .filter(s -> s.source().equals(volume.id()))
+                .anyMatch(s -> SnapshotRecord.isConfirming(s) && !SnapshotRecord.isMaybeEmpty(s));
+    }
 
-/** Whether a snapshot of this volume shows that etcd has used it. */
+    /** Whether a snapshot of this volume shows that etcd has used it. */
     boolean hasSnapshotInUse() {
         return memberSnapshots.stream().anyMatch(s -> SnapshotRecord.showsUse(s, volume));
     }

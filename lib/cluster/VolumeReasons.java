@@ -129,7 +129,7 @@ final class VolumeReasons {
         boolean isAttached = volume.attachedTo().isPresent();
         boolean isForeign =
                 isAttached && holder.filter(i -> ClusterTags.isNodeOf(cluster, i)).isEmpty();
-        
+
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
         if (!isReady) {

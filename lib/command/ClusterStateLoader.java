@@ -1,6 +1,5 @@
 package command;
 
-import sets.ConfirmedData;
 import account.Snapshot;
 import account.Volume;
 
@@ -26,6 +25,8 @@ import output.EtcdReport;
 import report.Foreseen;
 import report.Outcome;
 import report.Problem;
+
+import sets.ConfirmedData;
 
 import store.StateStoreReader;
 import store.StoreContents;
@@ -115,7 +116,7 @@ public record ClusterStateLoader(
     }
 
     /** Adds the optional reads to facts that have all nodes and snapshots of these clusters. */
-public List<ClusterState> complete(
+    public List<ClusterState> complete(
             Facts listed, List<String> clusters, String stateStore, ContentReader contents) {
         LeftBehind.warnings(listed, clusters).forEach(report::add);
         Facts facts = withVolumeAndKeyStates(listed, clusters);
@@ -274,8 +275,8 @@ public List<ClusterState> complete(
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts())
-.forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found, cluster)));
-report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
+                .forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found, cluster)));
+        report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
             report.status().addDeleted(cluster);
@@ -284,19 +285,26 @@ report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report:
     }
 
     private void add(List<Problem> findings, String cluster) {
-findings.forEach(finding -> report.add(withCommand(finding, cluster)));
-}
+        findings.forEach(finding -> report.add(withCommand(finding, cluster)));
+    }
 
-/** A hint that ends in a command must work where it is pasted. */
-private Problem withCommand(Problem finding, String cluster) {
-if (finding.is(ProblemCode.MADE_ANEW) && finding.severity() == Severity.WARNING) {
-String confirm = commands.of(List.of("snapshot-all", "--cluster", cluster), ConfirmedData.options(report.startedAt()), commands.stateStore());
-return finding.withHint(finding.hint() + ". Only if the cluster has the data that you want: " + confirm);
-}
-if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
-return finding;
-}
-String hint = finding.hint() + commands.awsOptions();
+    /** A hint that ends in a command must work where it is pasted. */
+    private Problem withCommand(Problem finding, String cluster) {
+        if (finding.is(ProblemCode.MADE_ANEW) && finding.severity() == Problem.Severity.WARNING) {
+            String confirm =
+                    commands.of(
+                            List.of("snapshot-all", "--cluster", cluster),
+                            ConfirmedData.options(report.startedAt()),
+                            commands.stateStore());
+            return finding.withHint(
+                    finding.hint()
+                            + ". Only if the cluster has the data that you want: "
+                            + confirm);
+        }
+        if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
+            return finding;
+        }
+        String hint = finding.hint() + commands.awsOptions();
         return finding.withHint(hint);
     }
 }

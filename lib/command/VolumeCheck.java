@@ -3,21 +3,28 @@ package command;
 import cluster.EtcdCluster;
 import cluster.Verdict;
 import cluster.VolumeUse;
+
 import output.EtcdReport;
 import output.StatusSection;
+
 import report.Outcome;
 import report.Problem;
+
 import store.BackupStore;
 import store.ControlFiles;
 import store.StoreContents;
+
 import tags.ProblemCode;
 import tags.Reason;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What both verify commands check of one cluster: its volumes, and etcd-manager's control files. */
+/**
+ * What both verify commands check of one cluster: its volumes, and etcd-manager's control files.
+ */
 public record VolumeCheck(Context ops, ClusterState state) {
     /** The state store, with only the selected etcd clusters. */
     public StoreContents store() {
@@ -25,14 +32,18 @@ public record VolumeCheck(Context ops, ClusterState state) {
         return selected.isEmpty() ? state.store() : state.store().only(selected);
     }
 
-    /** Returns the status of each selected etcd cluster. Call it before snapshot sets are checked, because a skipped one has the code NEWEST_SET too. */
+    /**
+     * Returns the status of each selected etcd cluster. Call it before snapshot sets are checked,
+     * because a skipped one has the code NEWEST_SET too.
+     */
     public List<EtcdCluster> checkVolumes() {
         EtcdReport report = ops.report();
         List<EtcdCluster> etcds = ops.loader().judge(state.index(), state.cluster());
         // A start of these volumes would lose the writes that the warning names.
-        report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger() );
+        report.raiseToErrors(problem -> problem.is(ProblemCode.NEWEST_SET) && problem.isDanger());
         for (EtcdCluster etcd : etcds) {
-            report.raiseToErrors(problem -> isOfUnfitMember(problem, etcd) || isOfRival(problem, etcd));
+            report.raiseToErrors(
+                    problem -> isOfUnfitMember(problem, etcd) || isOfRival(problem, etcd));
         }
         return etcds;
     }
@@ -40,15 +51,18 @@ public record VolumeCheck(Context ops, ClusterState state) {
     /** A member that still runs is counted, but would not start again from this data. */
     private static boolean isOfUnfitMember(Problem problem, EtcdCluster etcd) {
         return problem.is(Reason.Code.DATA_UNFIT)
-                && etcd.volumes().stream().anyMatch(volume -> volume.id().equals(problem.resource()));
+                && etcd.volumes().stream()
+                        .anyMatch(volume -> volume.id().equals(problem.resource()));
     }
 
     /** If every member has a usable volume, it is one of the other volumes that fails the check. */
     private static boolean isOfRival(Problem problem, EtcdCluster etcd) {
-        boolean isUnexplained = etcd.verdict() != Verdict.HEALTHY && etcd.counted() == etcd.members().size();
+        boolean isUnexplained =
+                etcd.verdict() != Verdict.HEALTHY && etcd.counted() == etcd.members().size();
         return isUnexplained
                 && problem.severity() == Problem.Severity.WARNING
-                && etcd.claims().stream().anyMatch(claim -> claim.volume().id().equals(problem.resource()));
+                && etcd.claims().stream()
+                        .anyMatch(claim -> claim.volume().id().equals(problem.resource()));
     }
 
     /** Checks whether etcd-manager will keep the data that it has. */
@@ -56,7 +70,10 @@ public record VolumeCheck(Context ops, ClusterState state) {
         StoreContents store = store();
         store.problems().forEach(ops.report()::add);
         Set<String> unformed =
-                etcds.stream().filter(this::isUnformed).map(EtcdCluster::etcd).collect(Collectors.toSet());
+                etcds.stream()
+                        .filter(this::isUnformed)
+                        .map(EtcdCluster::etcd)
+                        .collect(Collectors.toSet());
         for (Problem problem : ControlFiles.check(store, ops.now(), unformed)) {
             String etcd = store.covers(List.of(problem.resource())) ? problem.resource() : "";
             ops.report().about(state.cluster(), etcd, () -> ops.report().add(problem));

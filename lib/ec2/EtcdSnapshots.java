@@ -45,7 +45,8 @@ record EtcdSnapshots(List<Snapshot> all) {
 
     private static boolean isOf(String cluster, Snapshot snapshot) {
         boolean hasVolumeTags =
-                snapshot.record().cluster().equals(Optional.of(cluster)) && snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
+                snapshot.record().cluster().equals(Optional.of(cluster))
+                        && snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
         String name = name(snapshot);
         boolean hasVolumeName = name.contains(".etcd-") && name.endsWith("." + cluster);
         return isRecordedFor(cluster, snapshot) || hasVolumeTags || hasVolumeName;

@@ -49,7 +49,7 @@ public final class CheckResult {
     public record Failure(String cluster, Problem problem, Outcome outcome) {}
 
     private final Report report;
-    
+
     private volatile List<Failure> failures = List.of();
     private volatile boolean isConcluded;
 

@@ -52,11 +52,11 @@ public final class StatusSection {
     }
 
     /** Those of one kops cluster. */
-public List<EtcdCluster> of(String cluster) {
-return all().stream().filter(etcd -> etcd.cluster().equals(cluster)).toList();
-}
+    public List<EtcdCluster> of(String cluster) {
+        return all().stream().filter(etcd -> etcd.cluster().equals(cluster)).toList();
+    }
 
-void write(ObjectNode json) {
+    void write(ObjectNode json) {
         ArrayNode list = json.putArray("etcd_clusters");
         for (EtcdCluster etcd : all()) {
             ObjectNode node =

@@ -302,8 +302,8 @@ public class Report {
                     .put("summary", problem.summary())
                     .put("hint", emptyAsNull(problem.hint()))
                     .put("id", emptyAsNull(problem.id()))
-.put("cluster", emptyAsNull(subject.cluster))
-.put("etcd", emptyAsNull(subject.etcd));
+                    .put("cluster", emptyAsNull(subject.cluster))
+                    .put("etcd", emptyAsNull(subject.etcd));
         }
     }
 

@@ -234,7 +234,6 @@ final class Survivors {
 
     private Data effectOnData(Reason reason, Volume volume) {
         return switch (reason.code()) {
-            
             case VOLUME_UNUSABLE -> mayBeRepaired(volume) ? Data.UNCLEAR : Data.NONE;
             default -> reason.code().data();
         };

@@ -86,7 +86,9 @@ public final class OtherTools {
         Optional<Snapshot> newest =
                 newestOf(held.volume().id(), Instant.MAX)
                         .filter(each -> !each.record().isIdentified())
-.filter(each -> !each.record().contradicts(cluster, member.etcd(), member.member()));
+                        .filter(each ->
+                                !each.record()
+                                        .contradicts(cluster, member.etcd(), member.member()));
         if (newest.isPresent() && sourcesOf(member).isEmpty()) {
             Part part = new Part(member.member(), held.volume().zone(), newest.get());
             add(member.etcd(), part, Instant.MIN);

@@ -71,7 +71,8 @@ public final class ControlFiles {
                 .filter(name -> store.files().get(name).isArchived())
                 .findFirst()
                 .map(name ->
-                        Problem.warning(code, store.etcd(), summary.formatted(name), code.remedy()));
+                        Problem.warning(
+                                code, store.etcd(), summary.formatted(name), code.remedy()));
     }
 
     /** The controller then returns early (etcd-manager v3.0.20260707, controller.go, run). */

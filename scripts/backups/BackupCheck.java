@@ -62,7 +62,8 @@ public final class BackupCheck {
             Connection connection,
             Workplace workplace,
             Depth depth,
-            Duration limit, Report report) {
+            Duration limit,
+            Report report) {
         this.reader = new BackupReader(connection, workplace);
         this.depth = depth;
         this.limit = limit;
@@ -79,9 +80,9 @@ public final class BackupCheck {
 
     /**
      * @param isDue whether the cluster should be taking backups, which a stopped one does not
-*/
-public void check(StoreContents contents, String etcd, boolean isDue) {
-Optional<BackupStore> store = contents.backupsOf(etcd);
+     */
+    public void check(StoreContents contents, String etcd, boolean isDue) {
+        Optional<BackupStore> store = contents.backupsOf(etcd);
         Optional<String> name = store.flatMap(each -> each.periodic().stream().findFirst());
         Result result;
         if (contents.spec().unmanaged().contains(etcd)) {
@@ -99,16 +100,17 @@ Optional<BackupStore> store = contents.backupsOf(etcd);
                         contents.address(etcd),
                         result.status,
                         result.found,
-                        maxAge(contents.spec(), etcd), isDue);
+                        maxAge(contents.spec(), etcd),
+                        isDue);
         results.add(newest);
         ageProblem(newest).ifPresent(report::add);
-}
+    }
 
     private record Result(Status status, Optional<Found> found) {}
 
     /** A limit below a longer interval of the cluster spec could never be met. */
     private Duration maxAge(ClusterSpec spec, String etcd) {
-        
+
         Duration interval = spec.backupIntervals().getOrDefault(etcd, DEFAULT_INTERVAL);
         if (interval.compareTo(DEFAULT_INTERVAL) <= 0) {
             return limit;

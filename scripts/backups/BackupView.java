@@ -56,9 +56,9 @@ public record BackupView(List<NewestBackup> backups, Instant now) {
         List<String> parts = new ArrayList<>(List.of(backup.status().word()));
         if (backup.isOld()) {
             parts.add("too old");
-} else if (!backup.isDue()) {
-parts.add("none is due");
-}
+        } else if (!backup.isDue()) {
+            parts.add("none is due");
+        }
         backup.found()
                 .flatMap(Found::contents)
                 .ifPresent(data ->

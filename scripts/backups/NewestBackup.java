@@ -24,7 +24,8 @@ public record NewestBackup(
         String store,
         Status status,
         Optional<Found> found,
-        Duration maxAge, boolean isDue) {
+        Duration maxAge,
+        boolean isDue) {
 
     public enum Status implements Worded {
         COMPLETE,

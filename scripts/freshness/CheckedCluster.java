@@ -37,38 +37,45 @@ import java.util.function.Predicate;
  */
 public final class CheckedCluster {
     /** A node needs minutes to boot, and etcd-manager takes a backup every 15 minutes. */
-private static final Duration FIRST_BACKUP = Duration.ofMinutes(30);
+    private static final Duration FIRST_BACKUP = Duration.ofMinutes(30);
 
-private final Context.Scope scope;
+    private final Context.Scope scope;
     private final String name;
     private final Clusters index;
     private final List<Snapshot> snapshots;
-private final List<SnapshotSet> sets;
-private final boolean isLost;
-private final Optional<StoreContents> store;
-private final boolean hasOnlyCopies;
-private final boolean isUnhealthy;
-private final List<EtcdCluster> etcds;
-private final Set<String> removed;
+    private final List<SnapshotSet> sets;
+    private final boolean isLost;
+    private final Optional<StoreContents> store;
+    private final boolean hasOnlyCopies;
+    private final boolean isUnhealthy;
+    private final List<EtcdCluster> etcds;
+    private final Set<String> removed;
 
-/** @param statuses of its volumes; empty if they were not checked */
-public CheckedCluster(Context.Scope scope, Survey survey, String name, List<EtcdCluster> statuses) {
-this.scope = scope;
-this.name = name;
-Optional<ClusterState> state = Optional.ofNullable(survey.selected().get(name));
-index = state.map(ClusterState::index).orElse(survey.index());
-store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
-snapshots = survey.snapshots(name);
-isLost = survey.lost().contains(name);
-hasOnlyCopies = survey.hasOnlyCopies(name);
-isUnhealthy = hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
-// An etcd cluster without any volume may have been given up intentionally, except for main.
-etcds = statuses.stream().filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main")).toList();
-sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
-removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
-}
+    /**
+     * @param statuses of its volumes; empty if they were not checked
+     */
+    public CheckedCluster(
+            Context.Scope scope, Survey survey, String name, List<EtcdCluster> statuses) {
+        this.scope = scope;
+        this.name = name;
+        Optional<ClusterState> state = Optional.ofNullable(survey.selected().get(name));
+        index = state.map(ClusterState::index).orElse(survey.index());
+        store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
+        snapshots = survey.snapshots(name);
+        isLost = survey.lost().contains(name);
+        hasOnlyCopies = survey.hasOnlyCopies(name);
+        isUnhealthy =
+                hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
+        // An etcd cluster without any volume may have been given up intentionally, except for main.
+        etcds =
+                statuses.stream()
+                        .filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main"))
+                        .toList();
+        sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
+        removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
+    }
 
-/**
+    /**
      * In a backup region, the snapshots of a drill's volumes must not stand in for the copies.
      * Other tools may keep the last snapshots of a removed etcd cluster for ever.
      */
@@ -101,10 +108,10 @@ removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : 
     }
 
     Optional<EtcdCluster> etcd(String etcd) {
-return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
-}
+        return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
+    }
 
-/** The etcd clusters that were removed intentionally. */
+    /** The etcd clusters that were removed intentionally. */
     Set<String> removed() {
         return removed;
     }
@@ -119,42 +126,48 @@ return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
     }
 
     Optional<BackupStore> backups(String etcd) {
-return store.flatMap(all -> all.backupsOf(etcd));
-}
+        return store.flatMap(all -> all.backupsOf(etcd));
+    }
 
-boolean hasVolumes() {
+    boolean hasVolumes() {
         return index.names().contains(name);
     }
 
     /** Whether the etcd cluster has any volume, even a mis-tagged one. */
     boolean hasVolumesOf(String etcd) {
-return etcd(etcd).filter(each -> !each.claims().isEmpty()).isPresent();
-}
+        return etcd(etcd).filter(each -> !each.claims().isEmpty()).isPresent();
+    }
 
-/**
-* Whether etcd-manager should have taken a recent backup. The nodes decide that, because one that cannot attach its volume takes none. Only an added etcd cluster has to wait for a rolling update.
-*/
-boolean isBackupDue(String etcd) {
-Facts facts = index.facts();
-boolean isAdded = !EtcdTag.REQUIRED_ETCDS.contains(etcd)
-&& etcd(etcd).filter(each -> VolumeUse.mayBeUnformed(facts, each)).isPresent();
-boolean hasBackup = backups(etcd).flatMap(BackupStore::newest).isPresent();
-Instant lately = facts.readAt().minus(FIRST_BACKUP);
-return (!isAdded || hasBackup)
-&& facts.runningNodes(name).stream().anyMatch(node -> !node.wasStartedAfter(lately));
-}
+    /**
+     * Whether etcd-manager should have taken a recent backup. The nodes decide that, because one
+     * that cannot attach its volume takes none. Only an added etcd cluster has to wait for a
+     * rolling update.
+     */
+    boolean isBackupDue(String etcd) {
+        Facts facts = index.facts();
+        boolean isAdded =
+                !EtcdTag.REQUIRED_ETCDS.contains(etcd)
+                        && etcd(etcd)
+                                .filter(each -> VolumeUse.mayBeUnformed(facts, each))
+                                .isPresent();
+        boolean hasBackup = backups(etcd).flatMap(BackupStore::newest).isPresent();
+        Instant lately = facts.readAt().minus(FIRST_BACKUP);
+        return (!isAdded || hasBackup)
+                && facts.runningNodes(name).stream()
+                        .anyMatch(node -> !node.wasStartedAfter(lately));
+    }
 
-/** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
-boolean mayBeEmpty(String etcd) {
-return etcd(etcd).filter(each -> each.anew() == EtcdCluster.Anew.UNTOLD).isPresent();
-}
+    /** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
+    boolean mayBeEmpty(String etcd) {
+        return etcd(etcd).filter(each -> each.anew() == EtcdCluster.Anew.UNTOLD).isPresent();
+    }
 
-/** Whether it has volumes, and they fail the check. */
-boolean isUnhealthy() {
-return isUnhealthy;
-}
+    /** Whether it has volumes, and they fail the check. */
+    boolean isUnhealthy() {
+        return isUnhealthy;
+    }
 
-/** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
+    /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
     boolean needsSetsWithoutVolumes() {
         boolean isNamed = scope.cluster().isPresent();
         return isNamed || isLost || hasOnlyCopies && hasVolumes();
@@ -164,9 +177,9 @@ return isUnhealthy;
     Map<String, List<String>> members() {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         if (scope.etcds().isEmpty()) {
-members.put("main", List.of());
-}
-etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+            members.put("main", List.of());
+        }
+        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());

@@ -8,7 +8,6 @@ import image.Inspection;
 
 import inventory.Freshness;
 
-
 import scripts.backups.VolumeDangers;
 
 import sets.SetFindings;
@@ -16,7 +15,6 @@ import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
 import sets.VanishedCluster;
-
 
 import java.time.Duration;
 import java.time.Instant;
@@ -77,13 +75,17 @@ public final class FreshnessCheck {
             boolean isExpected =
                     cluster.needsSetsWithoutVolumes() || hasVanished(cluster, etcd, survey);
             if (!members.isEmpty() || isExpected) {
-                ops.report().about(cluster.name(), etcd, () -> checked.add(latest(survey, cluster, etcd, members)));
+                ops.report()
+                        .about(
+                                cluster.name(),
+                                etcd,
+                                () -> checked.add(latest(survey, cluster, etcd, members)));
             } else if (!sets.isEmpty()) {
                 missing.noteSkipped(etcd);
             }
         }
         results.addAll(checked);
-        
+
         advise(survey, cluster, checked);
         return checked;
     }
@@ -108,12 +110,16 @@ public final class FreshnessCheck {
         // Before any data is read, because the missing tags are why that may be denied.
         candidates.stream().findFirst().ifPresent(set -> others.checkTags(set, cluster, ours));
         Freshness found = among.apply(candidates, inspection::proof);
-Freshness result = cluster.etcd(etcd).map(current -> found.allowingForNew(current, survey.since())).orElse(found);
-if (result.stale().isEmpty() && result.counts().filter(set -> !SnapshotTool.isOurs(set)).isPresent()) {
-others.warnOfOurFailures(ours, survey.since());
-}
-report(result, survey.since());
-return result;
+        Freshness result =
+                cluster.etcd(etcd)
+                        .map(current -> found.allowingForNew(current, survey.since()))
+                        .orElse(found);
+        if (result.stale().isEmpty()
+                && result.counts().filter(set -> !SnapshotTool.isOurs(set)).isPresent()) {
+            others.warnOfOurFailures(ours, survey.since());
+        }
+        report(result, survey.since());
+        return result;
     }
 
     /** Whether an etcd cluster has just lost all its volumes, while the others still have some. */
@@ -155,29 +161,32 @@ return result;
                     cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
             if (isStale && hasOnlySets || hasVanished(cluster, result.etcd(), survey)) {
                 withoutVolumes.add(result);
-            } else if ((isStale || result.isDue()) && areKeysUsable && mayGetRestorableSet(cluster, result.etcd())) {
-needNewSet.add(cluster.name());
-}
+            } else if ((isStale || result.isDue())
+                    && areKeysUsable
+                    && mayGetRestorableSet(cluster, result.etcd())) {
+                needNewSet.add(cluster.name());
+            }
         }
         if (!withoutVolumes.isEmpty()) {
             missing.adviseOn(withoutVolumes);
         }
 
         for (Freshness sets : checked) {
-ops.report().about(cluster.name(), sets.etcd(), () -> checkDangers(cluster, sets));
-}
-}
+            ops.report().about(cluster.name(), sets.etcd(), () -> checkDangers(cluster, sets));
+        }
+    }
 
-private void checkDangers(CheckedCluster cluster, Freshness sets) {
-VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
-for (EtcdCluster etcd : cluster.etcd(sets.etcd()).stream().toList()) {
-dangers.checkFailedSnapshots(etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
-dangers.checkForReset(etcd, sets, cluster.backups(etcd.etcd()));
-}
-}
+    private void checkDangers(CheckedCluster cluster, Freshness sets) {
+        VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
+        for (EtcdCluster etcd : cluster.etcd(sets.etcd()).stream().toList()) {
+            dangers.checkFailedSnapshots(
+                    etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
+            dangers.checkForReset(etcd, sets, cluster.backups(etcd.etcd()));
+        }
+    }
 
-/** Of volumes that may be empty, only if snapshot-all finds an S3 backup taken from them. */
-private static boolean mayGetRestorableSet(CheckedCluster cluster, String etcd) {
-return !cluster.mayBeEmpty(etcd) || cluster.store().isPresent();
-}
+    /** Of volumes that may be empty, only if snapshot-all finds an S3 backup taken from them. */
+    private static boolean mayGetRestorableSet(CheckedCluster cluster, String etcd) {
+        return !cluster.mayBeEmpty(etcd) || cluster.store().isPresent();
+    }
 }

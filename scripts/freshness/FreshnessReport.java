@@ -36,12 +36,13 @@ import java.util.stream.Stream;
  *
  * @param ofVolumes the problems that have the same outcome as in verify-quorum-volumes
  */
-public record FreshnessReport(Context ops, Survey survey, FreshnessCheck sets, Set<Problem> ofVolumes) {
+public record FreshnessReport(
+        Context ops, Survey survey, FreshnessCheck sets, Set<Problem> ofVolumes) {
     /** With these, a quorum can still be restored. Every other error makes the check stale. */
-private static final ReportCode[] DEGRADING = {
-Reason.Code.SKEWED_SET,
-Reason.Code.DUPLICATE_MEMBER,
-ProblemCode.MEMBER_DAMAGED,
+    private static final ReportCode[] DEGRADING = {
+        Reason.Code.SKEWED_SET,
+        Reason.Code.DUPLICATE_MEMBER,
+        ProblemCode.MEMBER_DAMAGED,
         ProblemCode.MEMBERS_MIXED,
         ProblemCode.NO_FILE_SYSTEM,
         ProblemCode.ALARM_ACTIVE,
@@ -67,20 +68,21 @@ ProblemCode.MEMBER_DAMAGED,
             report.add(Problem.error(ProblemCode.NO_SET, "", ProblemCode.NO_SET.sentence()));
         }
         adviseOnVolumes();
-adviseNewSet();
-adviseOnBackups();
+        adviseNewSet();
+        adviseOnBackups();
         Outcome worst = VolumeCheck.worst(report.status().all());
-return report.check().conclude(worst == Outcome.HEALTHY ? Outcome.FRESH : worst, this::outcomeOf);
-}
+        return report.check()
+                .conclude(worst == Outcome.HEALTHY ? Outcome.FRESH : worst, this::outcomeOf);
+    }
 
-private Outcome outcomeOf(Problem error) {
-if (ofVolumes.contains(error)) {
-return error.is(ProblemCode.NEWEST_SET) ? Outcome.AT_RISK : Outcome.DEGRADED;
-}
-return error.is(DEGRADING) ? Outcome.DEGRADED : Outcome.STALE;
-}
+    private Outcome outcomeOf(Problem error) {
+        if (ofVolumes.contains(error)) {
+            return error.is(ProblemCode.NEWEST_SET) ? Outcome.AT_RISK : Outcome.DEGRADED;
+        }
+        return error.is(DEGRADING) ? Outcome.DEGRADED : Outcome.STALE;
+    }
 
-private void addSets() {
+    private void addSets() {
         EtcdReport report = ops.report();
         List<Freshness> results = sets.results();
         List<SnapshotSet> all = results.stream().flatMap(result -> result.all().stream()).toList();
@@ -100,14 +102,16 @@ private void addSets() {
     }
 
     /** verify-quorum-volumes has the steps. */
-private void adviseOnVolumes() {
-EtcdReport report = ops.report();
-report.problems().stream().filter(problem -> problem.isError() && ofVolumes.contains(problem))
-.filter(problem -> problem.is(ProblemCode.NEWEST_SET))
-.forEach(error -> report.next(ops.commands().verify(report.subjectOf(error).cluster())));
-}
+    private void adviseOnVolumes() {
+        EtcdReport report = ops.report();
+        report.problems().stream()
+                .filter(problem -> problem.isError() && ofVolumes.contains(problem))
+                .filter(problem -> problem.is(ProblemCode.NEWEST_SET))
+                .forEach(error ->
+                        report.next(ops.commands().verify(report.subjectOf(error).cluster())));
+    }
 
-private void adviseNewSet() {
+    private void adviseNewSet() {
         List<String> stale = List.copyOf(sets.needNewSet());
         if (!stale.isEmpty()) {
             List<String> named = stale.size() == 1 ? List.of("--cluster", stale.get(0)) : List.of();

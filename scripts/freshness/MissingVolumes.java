@@ -2,7 +2,6 @@ package scripts.freshness;
 
 import account.Snapshot;
 
-
 import command.Context;
 
 import inventory.Copies;
@@ -19,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports what to do if a cluster or an etcd cluster has no volumes, so that snapshot-all
- * cannot help.
+ * Reports what to do if a cluster or an etcd cluster has no volumes, so that snapshot-all cannot
+ * help.
  */
 record MissingVolumes(Context ops, CheckedCluster cluster) {
     void noteRemoved(String etcd) {
@@ -77,9 +76,9 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
         String here = ops.session().connection().region();
         String[] words = {"copy-snapshots", "--cluster", cluster.name(), "--to-region", here};
         Copies.sourceRegion(copy)
-.map(source -> ops.commands().inRegion(source, Optional.empty(), words))
-.ifPresent(ops.report()::next);
-}
+                .map(source -> ops.commands().inRegion(source, Optional.empty(), words))
+                .ifPresent(ops.report()::next);
+    }
 
     private void adviseOnEtcd(Freshness gone) {
         String name = cluster.name();

@@ -1,7 +1,8 @@
 package scripts.freshness;
 
-import cluster.Facts;
 import account.Snapshot;
+
+import cluster.Facts;
 
 import inventory.Freshness;
 
@@ -48,14 +49,15 @@ record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsDa
     }
 
     /**
-* Fails unless something identifies the snapshots once their volumes are deleted. One tagged snapshot of each volume is enough, whoever took it.
-*
-* @param ours while that result is fresh, no recovery depends on these snapshots
-*/
-void checkTags(SnapshotSet newest, CheckedCluster cluster, Freshness ours) {
-Facts facts = cluster.index().facts();
-if (!newest.snapshots().stream().allMatch(each -> isIdentified(each, facts))) {
-ProblemCode code = ProblemCode.SNAPSHOTS_UNTAGGED;
+     * Fails unless something identifies the snapshots once their volumes are deleted. One tagged
+     * snapshot of each volume is enough, whoever took it.
+     *
+     * @param ours while that result is fresh, no recovery depends on these snapshots
+     */
+    void checkTags(SnapshotSet newest, CheckedCluster cluster, Freshness ours) {
+        Facts facts = cluster.index().facts();
+        if (!newest.snapshots().stream().allMatch(each -> isIdentified(each, facts))) {
+            ProblemCode code = ProblemCode.SNAPSHOTS_UNTAGGED;
             String summary =
                     ("%s of %s: the snapshots of %s lack the volumes' tags. If the volumes are"
                                     + " deleted, no command finds these snapshots")
@@ -64,13 +66,14 @@ ProblemCode code = ProblemCode.SNAPSHOTS_UNTAGGED;
                                     newest.cluster(),
                                     SnapshotTool.inWords(newest.snapshots()));
             Problem untagged = Problem.warning(code, newest.set(), summary);
-report.add(ours.stale().isPresent() ? untagged.asError() : untagged);
-}
-}
+            report.add(ours.stale().isPresent() ? untagged.asError() : untagged);
+        }
+    }
 
-private static boolean isIdentified(Snapshot snapshot, Facts facts) {
-return facts.snapshotsOf(snapshot.source()).stream().anyMatch(each -> each.record().isIdentified());
-}
+    private static boolean isIdentified(Snapshot snapshot, Facts facts) {
+        return facts.snapshotsOf(snapshot.source()).stream()
+                .anyMatch(each -> each.record().isIdentified());
+    }
 
     /** A later run of another tool must not hide that our own snapshots fail. */
     void warnOfOurFailures(Freshness ours, Instant since) {

@@ -1,6 +1,5 @@
 package scripts.freshness;
 
-
 import command.Context;
 
 import image.ClusterIdentity;
@@ -19,32 +18,37 @@ import java.util.Optional;
 
 /** Checks the S3 backups of the etcd clusters that need them, if a state store is named. */
 public record StateStoreCheck(Context ops, BackupCheck backups) {
-/** Checks the latest backup of each of these etcd clusters. */
-public void checkBackups(CheckedCluster cluster, List<Freshness> checked) {
-for (Freshness of : checked) {
-// The volumes of an etcd cluster can outlast its removal from the spec, but its backups stop.
-String etcd = of.etcd();
-if (!cluster.index().isRemoved(cluster.name(), etcd)) {
-cluster.store().filter(store -> store.covers(List.of(etcd))).ifPresent(store -> check(cluster, store, etcd));
-}
-}
-}
-
-private void check(CheckedCluster cluster, StoreContents store, String etcd) {
-ops.report().about(cluster.name(), etcd, () -> backups.check(store, etcd, cluster.isBackupDue(etcd)));
-}
-
-/** Looks for a reset in the snapshot sets and backups of the cluster's main. */
-    public void checkReset(ResetWatch resets, CheckedCluster cluster, List<Freshness> checked) {
+    /** Checks the latest backup of each of these etcd clusters. */
+    public void checkBackups(CheckedCluster cluster, List<Freshness> checked) {
         for (Freshness of : checked) {
-            if (of.etcd().equals(ClusterIdentity.ETCD)) {
-                Optional<BackupStore> store = cluster.backups(of.etcd());
-ops.report().about(of.cluster(), of.etcd(), () -> resets.check(of, store));
+            // The volumes of an etcd cluster can outlast its removal from the spec, but its backups
+            // stop.
+            String etcd = of.etcd();
+            if (!cluster.index().isRemoved(cluster.name(), etcd)) {
+                cluster.store()
+                        .filter(store -> store.covers(List.of(etcd)))
+                        .ifPresent(store -> check(cluster, store, etcd));
             }
         }
     }
 
-    
+    private void check(CheckedCluster cluster, StoreContents store, String etcd) {
+        ops.report()
+                .about(
+                        cluster.name(),
+                        etcd,
+                        () -> backups.check(store, etcd, cluster.isBackupDue(etcd)));
+    }
+
+    /** Looks for a reset in the snapshot sets and backups of the cluster's main. */
+    public void checkReset(ResetWatch resets, CheckedCluster cluster, List<Freshness> checked) {
+        for (Freshness of : checked) {
+            if (of.etcd().equals(ClusterIdentity.ETCD)) {
+                Optional<BackupStore> store = cluster.backups(of.etcd());
+                ops.report().about(of.cluster(), of.etcd(), () -> resets.check(of, store));
+            }
+        }
+    }
 
     public List<NewestBackup> newestBackups() {
         return backups.results();

@@ -46,26 +46,29 @@ import java.util.stream.Collectors;
 public final class ClusterCheck {
     private final Context ops;
     private final EtcdReport report;
-    
+
     private final String cluster;
     private final Facts facts;
     private final StoreContents store;
 
     public ClusterCheck(Context ops, ClusterState state, StoreContents store) {
-this.ops = ops;
-this.store = store;
-report = ops.report();
-cluster = state.cluster();
-facts = state.facts();
-}
+        this.ops = ops;
+        this.store = store;
+        report = ops.report();
+        cluster = state.cluster();
+        facts = state.facts();
+    }
 
-/** Says which S3 backups there are. */
-public void describeBackups(List<EtcdCluster> etcds) {
-Map<String, EtcdCluster> byName =
+    /** Says which S3 backups there are. */
+    public void describeBackups(List<EtcdCluster> etcds) {
+        Map<String, EtcdCluster> byName =
                 etcds.stream().collect(Collectors.toMap(EtcdCluster::etcd, etcd -> etcd));
         for (BackupStore backups : store.backups()) {
             report.recovery().backups(cluster, backups.etcd(), backups.newestAt());
-            report.about(cluster, backups.etcd(), () -> report.add(BackupFindings.backups(backups, ops.now())));
+            report.about(
+                    cluster,
+                    backups.etcd(),
+                    () -> report.add(BackupFindings.backups(backups, ops.now())));
             EtcdCluster etcd = byName.get(backups.etcd());
             if (etcd.lacksData() || etcd.anew() == EtcdCluster.Anew.UNTOLD) {
                 reportLatestCopy(etcd, backups);

@@ -116,7 +116,9 @@ public final class RetentionPlanner {
         for (EtcdRetention etcd : current()) {
             Optional<EtcdCluster> here = judged(etcd.etcd());
             List<String> members = here.map(EtcdCluster::membersExpected).orElse(List.of());
-            Freshness freshness = etcd.freshness(cluster, members, maxAge, now);
+            Freshness found = etcd.freshness(cluster, members, maxAge, now);
+            Freshness freshness =
+                    here.map(each -> found.allowingForNew(each, now.minus(maxAge))).orElse(found);
             etcd.keepLatest(freshness);
             etcd.keepReplacedVolumes(
                     here.map(EtcdCluster::volumes).orElse(List.of()), seen.facts, now);

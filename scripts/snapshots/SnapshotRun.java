@@ -152,7 +152,11 @@ public final class SnapshotRun {
         Clusters index = new Clusters(withoutOwn(ops.loader().withRecords(seen, clusters)));
         clusters.forEach(cluster -> ops.names().mustHaveTrace(index.facts(), cluster));
         for (String cluster : clusters) {
-            List<EtcdCluster> etcds = ops.loader().judge(withConfirmation(withStateStore(index, cluster), cluster), cluster);
+            List<EtcdCluster> etcds =
+                    ops.loader()
+                            .judge(
+                                    withConfirmation(withStateStore(index, cluster), cluster),
+                                    cluster);
             if (!started.containsKey(cluster)) {
                 start(index, cluster, etcds);
             }
@@ -237,16 +241,16 @@ public final class SnapshotRun {
     }
 
     /** The name of the set can say that recreated volumes have data, as an S3 backup does. */
-private Clusters withConfirmation(Clusters index, String cluster) {
-if (!request.set().startsWith(OwnTags.CONFIRMING_SET)) {
-return index;
-}
-Map<String, Instant> served = new TreeMap<>();
-QuorumJudgement.etcds(index, cluster).forEach(etcd -> served.put(etcd, Facts.CONFIRMED));
-return index.withStore(served, index.facts().specified());
-}
+    private Clusters withConfirmation(Clusters index, String cluster) {
+        if (!request.set().startsWith(OwnTags.CONFIRMING_SET)) {
+            return index;
+        }
+        Map<String, Instant> served = new TreeMap<>();
+        QuorumJudgement.etcds(index, cluster).forEach(etcd -> served.put(etcd, Facts.CONFIRMED));
+        return index.withStore(served, index.facts().specified());
+    }
 
-private Clusters withStateStore(Clusters index, String cluster) {
+    private Clusters withStateStore(Clusters index, String cluster) {
         if (!needsStateStore(index, cluster)) {
             return index;
         }

@@ -33,35 +33,45 @@ public final class Dangers {
     private Dangers() {}
 
     static List<Account> all() {
-List<Account> all = new ArrayList<>(real());
-all.add(healthy());
-all.add(maintained("the only member was restored by hand, and has a current set", restoredByHand()));
-return all;
-}
+        List<Account> all = new ArrayList<>(real());
+        all.add(healthy());
+        all.add(
+                maintained(
+                        "the only member was restored by hand, and has a current set",
+                        restoredByHand()));
+        return all;
+    }
 
-static Account healthy() {
-return maintained("none", THREE);
-}
+    static Account healthy() {
+        return maintained("none", THREE);
+    }
 
-/** The last snapshot set has failed, and the one before it is recent. */
-static Account withPrecaution() {
-World.Snapshot[] failed = Stream.of(Worlds.set("failed", THREE, NOW.minusSeconds(600)))
-.map(snapshot -> snapshot.state("error", "0%")).toArray(World.Snapshot[]::new);
-return maintained("the last snapshot set has failed", THREE.plus(failed));
-}
+    /** The last snapshot set has failed, and the one before it is recent. */
+    static Account withPrecaution() {
+        World.Snapshot[] failed =
+                Stream.of(Worlds.set("failed", THREE, NOW.minusSeconds(600)))
+                        .map(snapshot -> snapshot.state("error", "0%"))
+                        .toArray(World.Snapshot[]::new);
+        return maintained("the last snapshot set has failed", THREE.plus(failed));
+    }
 
-/** Those that must fail a check. */
-static List<Account> real() {
-Account healthy = healthy();
-Account deleted =
+    /** Those that must fail a check. */
+    static List<Account> real() {
+        Account healthy = healthy();
+        Account deleted =
                 healthy.named(PREFIX + "the volumes and nodes are deleted")
                         .with(deleted(healthy.world()));
         return List.of(
-maintained("two volumes of main are deleted", THREE).with(healthy.world().without(main("b")).without(main("c"))),
-maintained("a quorum of main has lost its tag", THREE).with(withoutEtcdTag(healthy.world(), "b", "c")),
-Account.of(PREFIX + "the nodes run without their volumes", withSet(THREE).withVolumes(Dangers::withoutNode), NOW),
-backedUp("another tool copies no tags", THREE.plus(untaggedRun())),
-maintained("blank volumes replaced main", blankMain()),
+                maintained("two volumes of main are deleted", THREE)
+                        .with(healthy.world().without(main("b")).without(main("c"))),
+                maintained("a quorum of main has lost its tag", THREE)
+                        .with(withoutEtcdTag(healthy.world(), "b", "c")),
+                Account.of(
+                        PREFIX + "the nodes run without their volumes",
+                        withSet(THREE).withVolumes(Dangers::withoutNode),
+                        NOW),
+                backedUp("another tool copies no tags", THREE.plus(untaggedRun())),
+                maintained("blank volumes replaced main", blankMain()),
                 maintained("a restore command is pending", THREE.plus(restoreCommand())),
                 maintained(
                         "etcd-cluster-created is missing",
@@ -105,22 +115,24 @@ maintained("blank volumes replaced main", blankMain()),
     }
 
     private static World withoutEtcdTag(World world, String... members) {
-World changed = world;
-for (String member : members) {
-changed = changed.withVolume(main(member), volume -> volume.untag("k8s.io/etcd/main"));
-}
-return changed;
-}
+        World changed = world;
+        for (String member : members) {
+            changed = changed.withVolume(main(member), volume -> volume.untag("k8s.io/etcd/main"));
+        }
+        return changed;
+    }
 
-private static World.Volume withoutNode(World.Volume volume) {
-return volume.device().equals("/dev/xvda") ? volume : volume.detached();
-}
+    private static World.Volume withoutNode(World.Volume volume) {
+        return volume.device().equals("/dev/xvda") ? volume : volume.detached();
+    }
 
-private static World.Snapshot[] untaggedRun() {
-return THREE.volumes().stream().map(volume -> untaggedSnapshot(volume, NOW.minusSeconds(600))).toArray(World.Snapshot[]::new);
-}
+    private static World.Snapshot[] untaggedRun() {
+        return THREE.volumes().stream()
+                .map(volume -> untaggedSnapshot(volume, NOW.minusSeconds(600)))
+                .toArray(World.Snapshot[]::new);
+    }
 
-private static World blankMain() {
+    private static World blankMain() {
         World world = THREE.plus(Worlds.set("before", THREE, daysAgo(2)));
         for (String member : List.of("a", "b", "c")) {
             world = world.withVolume(main(member), old -> recreated(old, "", daysAgo(1)));

@@ -25,7 +25,10 @@ class OneCheckTest {
             ScheduledCheck check = ScheduledCheck.in(account, true, folder);
 
             assertNotEquals(0, check.ran().code(), account::name);
-            assertFalse(check.samples("problems").stream().noneMatch(line -> line.contains("\"error\"")), account::name);
+            assertFalse(
+                    check.samples("problems").stream()
+                            .noneMatch(line -> line.contains("\"error\"")),
+                    account::name);
         }
     }
 
@@ -42,7 +45,11 @@ class OneCheckTest {
                                 .sorted()
                                 .toList();
                 assertEquals(
-                        List.of("DescribeInstances", "DescribeSnapshots", "DescribeVolumeStatus", "DescribeVolumes"),
+                        List.of(
+                                "DescribeInstances",
+                                "DescribeSnapshots",
+                                "DescribeVolumeStatus",
+                                "DescribeVolumes"),
                         reads,
                         account::name);
             }
@@ -80,7 +87,9 @@ class OneCheckTest {
         if (volumes.code() == 20 && one.code() != 20) {
             lacking.add("exit 20");
         }
-        return lacking.isEmpty() ? List.of() : List.of(new Breach("lacks " + lacking, of, one.outcome()));
+        return lacking.isEmpty()
+                ? List.of()
+                : List.of(new Breach("lacks " + lacking, of, one.outcome()));
     }
 
     private static Harness.Ran run(String command, Case of) {

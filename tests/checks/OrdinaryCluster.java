@@ -90,7 +90,9 @@ final class OrdinaryCluster {
 
     /** kops delete cluster leaves only the snapshots. */
     void recreate() {
-        world = World.empty("life", "", Worlds.REGION).plus(world.snapshots().toArray(World.Snapshot[]::new));
+        world =
+                World.empty("life", "", Worlds.REGION)
+                        .plus(world.snapshots().toArray(World.Snapshot[]::new));
         formed.clear();
         update();
     }
@@ -117,10 +119,16 @@ final class OrdinaryCluster {
     void launch(String member) {
         World.Instance like = specified().instance(Worlds.instanceId(C, member));
         String id = Worlds.id("i", member + now);
-        world = world.plus(new World.Instance(id, like.zone(), "running", like.rootDevice(), like.tags(), now));
+        world =
+                world.plus(
+                        new World.Instance(
+                                id, like.zone(), "running", like.rootDevice(), like.tags(), now));
         for (World.Volume wanted : specified().volumes()) {
             if (isEtcd(wanted) && wanted.attachedTo().equals(like.id())) {
-                world = world.withVolume(namedLike(wanted).orElseThrow().id(), free -> free.attachedTo(id, wanted.device()));
+                world =
+                        world.withVolume(
+                                namedLike(wanted).orElseThrow().id(),
+                                free -> free.attachedTo(id, wanted.device()));
             }
         }
     }
@@ -132,11 +140,22 @@ final class OrdinaryCluster {
 
     void terminate(String member) {
         String node = nodeOf(member);
-        world = world.withoutInstance(node).withVolumes(volume -> volume.attachedTo().equals(node) ? volume.detached() : volume);
+        world =
+                world.withoutInstance(node)
+                        .withVolumes(volume ->
+                                volume.attachedTo().equals(node) ? volume.detached() : volume);
     }
 
     void startInstances() {
-        world = world.withInstances(old -> new World.Instance(old.id(), old.zone(), "running", old.rootDevice(), old.tags(), now));
+        world =
+                world.withInstances(old ->
+                        new World.Instance(
+                                old.id(),
+                                old.zone(),
+                                "running",
+                                old.rootDevice(),
+                                old.tags(),
+                                now));
     }
 
     private String nodeOf(String member) {
@@ -159,21 +178,27 @@ final class OrdinaryCluster {
     }
 
     private List<World.Volume> volumesOf(String etcd) {
-        return world.volumes().stream().filter(each -> each.tags().containsKey("k8s.io/etcd/" + etcd)).toList();
+        return world.volumes().stream()
+                .filter(each -> each.tags().containsKey("k8s.io/etcd/" + etcd))
+                .toList();
     }
 
     private boolean isOnRunningNode(World.Volume volume) {
-        return !volume.attachedTo().isEmpty() && world.instance(volume.attachedTo()).state().equals("running");
+        return !volume.attachedTo().isEmpty()
+                && world.instance(volume.attachedTo()).state().equals("running");
     }
 
     private List<World.StoredObject> files(List<String> of, Instant at, String ending) {
-        return StateStore.of(C, of, zones.keySet(), member -> "control-plane-" + member, at).stream().filter(file -> file.key().endsWith(ending)).toList();
+        return StateStore.of(C, of, zones.keySet(), member -> "control-plane-" + member, at)
+                .stream()
+                .filter(file -> file.key().endsWith(ending))
+                .toList();
     }
 
     private void store(List<World.StoredObject> files) {
         for (World.StoredObject file : files) {
-boolean exists = world.objects().stream().anyMatch(old -> old.key().equals(file.key()));
-world = (exists ? world.withoutObjects(file.url()) : world).plus(file);
-}
+            boolean exists = world.objects().stream().anyMatch(old -> old.key().equals(file.key()));
+            world = (exists ? world.withoutObjects(file.url()) : world).plus(file);
+        }
     }
 }

@@ -27,10 +27,15 @@ final class OrdinaryLife {
     private final String options;
     private final Consumer<Account> check;
 
-    /** @param check gets the account at each time at which a check may run */
+    /**
+     * @param check gets the account at each time at which a check may run
+     */
     OrdinaryLife(Tool tool, boolean hasStore, Consumer<Account> check) {
         this.tool = tool;
-        this.options = " --cluster " + Worlds.CLUSTER + (hasStore ? " --state-store " + StateStore.URL : "");
+        this.options =
+                " --cluster "
+                        + Worlds.CLUSTER
+                        + (hasStore ? " --state-store " + StateStore.URL : "");
         this.check = check;
     }
 
@@ -111,7 +116,8 @@ final class OrdinaryLife {
         Harness.Ran failed = cluster.run("verify-snapshots" + options);
         assertTrue(failed.errors().contains("CLUSTER_RESET"), failed::shown);
         String hint =
-                failed.texts("problems", "hint").get(failed.texts("problems", "code").indexOf("CLUSTER_RESET"));
+                failed.texts("problems", "hint")
+                        .get(failed.texts("problems", "code").indexOf("CLUSTER_RESET"));
         mustPass(hint.substring(hint.indexOf("snapshot-all --cluster")), "the confirmation");
         checkAfter(minutes(1), "the recreation is confirmed");
     }

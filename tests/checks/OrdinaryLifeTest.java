@@ -22,7 +22,9 @@ class OrdinaryLifeTest {
             OrdinaryLife.Tool tool, boolean hasStore, @TempDir Path folder) {
         List<String> alarms = new ArrayList<>();
 
-        new OrdinaryLife(tool, hasStore, account -> alarms.addAll(alarms(account, hasStore, folder))).live();
+        new OrdinaryLife(
+                        tool, hasStore, account -> alarms.addAll(alarms(account, hasStore, folder)))
+                .live();
 
         assertEquals("", String.join("\n", alarms));
     }

@@ -38,7 +38,8 @@ class PrometheusRulesTest {
     @Test
     void each_rule_links_to_a_heading_of_a_runbook() throws IOException {
         String rules = Files.readString(RULES);
-        List<MatchResult> links = Pattern.compile("runbook_url: (\\S+)#(\\S+)").matcher(rules).results().toList();
+        List<MatchResult> links =
+                Pattern.compile("runbook_url: (\\S+)#(\\S+)").matcher(rules).results().toList();
 
         assertEquals(rules.split("- alert:").length - 1, links.size());
         for (MatchResult link : links) {
@@ -70,7 +71,10 @@ class PrometheusRulesTest {
         ScheduledCheck healthy = check(Dangers.healthy());
         expect(healthy, 130);
         expect(healthy, 180, "EtcdOpsCheckDoesNotRun");
-        expect(new ScheduledCheck(healthy.account(), healthy.ran(), List.of()), 60, "EtcdOpsCheckDoesNotRun");
+        expect(
+                new ScheduledCheck(healthy.account(), healthy.ran(), List.of()),
+                60,
+                "EtcdOpsCheckDoesNotRun");
 
         runPromtool();
     }
@@ -79,7 +83,11 @@ class PrometheusRulesTest {
     @ParameterizedTest
     @CsvSource({"OURS, true", "OURS, false", "DLM, true", "DLM, false"})
     void an_ordinary_life_fires_no_rule(OrdinaryLife.Tool tool, boolean hasStore) throws Exception {
-        new OrdinaryLife(tool, hasStore, account -> expect(ScheduledCheck.in(account, hasStore, folder), 65)).live();
+        new OrdinaryLife(
+                        tool,
+                        hasStore,
+                        account -> expect(ScheduledCheck.in(account, hasStore, folder), 65))
+                .live();
 
         runPromtool();
     }
@@ -100,7 +108,15 @@ class PrometheusRulesTest {
                         "name", check.account().name(),
                         "interval", "1m",
                         "input_series", series(check),
-                        "promql_expr_test", List.of(Map.of("expr", query, "eval_time", minutes + "m", "exp_samples", firing))));
+                        "promql_expr_test",
+                                List.of(
+                                        Map.of(
+                                                "expr",
+                                                query,
+                                                "eval_time",
+                                                minutes + "m",
+                                                "exp_samples",
+                                                firing))));
     }
 
     /** promtool's clock begins at 0, so the times in the samples are moved there. */
@@ -111,7 +127,9 @@ class PrometheusRulesTest {
             if (!line.startsWith("#")) {
                 String value =
                         sample[0].contains("timestamp")
-                                ? "" + (Long.parseLong(sample[1]) - check.account().now().getEpochSecond())
+                                ? ""
+                                        + (Long.parseLong(sample[1])
+                                                - check.account().now().getEpochSecond())
                                 : sample[1];
                 series.add(Map.of("series", sample[0], "values", value + "+0x200"));
             }
@@ -126,7 +144,11 @@ class PrometheusRulesTest {
         new ObjectMapper().writeValue(folder.resolve("test.yml").toFile(), file);
 
         Processes.Ended ended =
-                Processes.run(folder, "sh", "-c", "promtool check metrics <metrics.prom && promtool test rules test.yml");
+                Processes.run(
+                        folder,
+                        "sh",
+                        "-c",
+                        "promtool check metrics <metrics.prom && promtool test rules test.yml");
 
         assertEquals(0, ended.code(), ended.out() + ended.err());
     }

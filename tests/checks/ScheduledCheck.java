@@ -21,7 +21,9 @@ record ScheduledCheck(Account account, Harness.Ran ran, List<String> metrics) {
     static ScheduledCheck in(Account account, boolean hasStore, Path folder) {
         Path file = folder.resolve("metrics.prom");
         String store = hasStore ? " --max-backup-age 2h --state-store " + StateStore.URL : "";
-        String line = "verify-snapshots --cluster %s --max-age 3h --metrics %s%s".formatted(Worlds.CLUSTER, file, store);
+        String line =
+                "verify-snapshots --cluster %s --max-age 3h --metrics %s%s"
+                        .formatted(Worlds.CLUSTER, file, store);
         try (Cloud cloud = account.start()) {
             Files.writeString(file, "");
             Harness.Ran ran = Harness.in(cloud).paste(line);

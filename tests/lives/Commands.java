@@ -1,6 +1,5 @@
 package lives;
 
-import support.AllFindings;
 import account.Instance;
 import account.SnapshotRecord;
 import account.VolumeSettings;
@@ -39,6 +38,8 @@ import steps.NodeStep;
 import steps.QuestionStep;
 import steps.RecoveryPlanner;
 import steps.Step;
+
+import support.AllFindings;
 
 import tags.Membership;
 import tags.OwnTags;

@@ -148,8 +148,7 @@ class ResetInPlaceTest {
                                         .createdAt(ago(2))
                                         .fromSnapshot(Worlds.id("snap", set + "/" + v.id())));
         World world = backedUp(created(restored, "cilium", 4, NUMBER), "cilium", 5);
-        assertEquals(
-                isReset, isReset(world.plus(sets(WITH_CILIUM, 3, 5)).plus(sets(restored, 0))));
+        assertEquals(isReset, isReset(world.plus(sets(WITH_CILIUM, 3, 5)).plus(sets(restored, 0))));
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.AllFindings;
 import account.Instance;
 import account.Snapshot;
 import account.Volume;
@@ -30,6 +29,8 @@ import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
+
+import support.AllFindings;
 
 import tags.EtcdTag;
 import tags.Generation;

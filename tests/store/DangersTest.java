@@ -13,7 +13,6 @@ import referee.RefereeEndpoint;
 
 import support.Harness;
 
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

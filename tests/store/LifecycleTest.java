@@ -164,7 +164,8 @@ class LifecycleTest {
     void an_unread_marker_fails_the_check_and_hides_nothing_else() {
         String spec = "s3://my-kops-state/" + MARKER.replace("created", "spec");
         try (Cloud cloud = Cloud.start(WORLD.withoutObjects(spec))) {
-            String policy = Harness.in(cloud).verify("--state-store", StateStore.URL, "--iam-policy").out();
+            String policy =
+                    Harness.in(cloud).verify("--state-store", StateStore.URL, "--iam-policy").out();
             cloud.policy(policy.replace("control/*", "control/etcd-cluster-spec"));
 
             Harness.Ran ran = verify(cloud).mustEnd("unknown", 22);

@@ -27,7 +27,16 @@ class OtherVersionTest {
     private static Optional<OtherVersion> of(String data, String spec) {
         BackupStore.Marker marker = BackupStore.Marker.WRITTEN;
         return OtherVersion.of(
-                new BackupStore("main", "s3://b", marker, MarkerFile.UNDATED, 3, spec, List.of(), List.of(), Map.of()),
+                new BackupStore(
+                        "main",
+                        "s3://b",
+                        marker,
+                        MarkerFile.UNDATED,
+                        3,
+                        spec,
+                        List.of(),
+                        List.of(),
+                        Map.of()),
                 data);
     }
 

@@ -3,7 +3,9 @@ package support;
 import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Findings;
+
 import report.Problem;
+
 import java.util.List;
 import java.util.Set;
 

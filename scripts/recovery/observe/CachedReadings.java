@@ -16,7 +16,6 @@ import image.Log;
 import image.Revisions;
 import image.Revisions.Revision;
 
-
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Readings;
 import scripts.recovery.plan.RebuildSources;
@@ -32,7 +31,6 @@ import scripts.recovery.state.UnusableCopy;
 
 import sets.SetProof;
 import sets.SnapshotSet;
-
 
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -9,7 +9,6 @@ import image.KeyCopy;
 import image.KubeSystem;
 import image.Log;
 
-
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
@@ -21,8 +20,6 @@ import scripts.recovery.state.UnusableCopy;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,7 +64,6 @@ public interface Readings {
 
     /** Whether the restore has left out keys of the data that it replaced. */
     boolean lacksKeys(KeyCopy restored, LocalCopy replaced) throws Halt, UnusableCopy;
-
 
     /** The end of the WAL under this token. Empty if it is missing or damaged. */
     Optional<Log> wal(String etcd, MemberDisk member, String token) throws Halt;

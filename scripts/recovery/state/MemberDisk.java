@@ -65,7 +65,7 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         }
         for (EtcdCluster.Member member : etcd.members()) {
             for (Reason reason : member.reasons()) {
-                if (!OF_DATA.contains(reason.code()) ) {
+                if (!OF_DATA.contains(reason.code())) {
                     return Optional.of(
                             "%s/%s: %s.".formatted(etcd.etcd(), member.name(), reason.sentence()));
                 }
