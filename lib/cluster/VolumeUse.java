@@ -29,26 +29,6 @@ public final class VolumeUse {
                         .anyMatch(snapshot -> SnapshotRecord.showsUse(snapshot, volume));
     }
 
-    /**
-     * Whether etcd-manager may still have to form the etcd cluster. That takes a quorum of nodes,
-     * which attach the volumes of an added etcd cluster only after a rolling update.
-     */
-    public static boolean mayBeUnformed(Facts facts, EtcdCluster etcd) {
-        List<Volume> volumes = etcd.volumes();
-        boolean areNew =
-                volumes.stream()
-                        .allMatch(v -> v.snapshot().isEmpty() && !hasSettled(facts, v.createdAt()));
-        long used = volumes.stream().filter(volume -> wasLongOnNode(facts, volume)).count();
-        return areNew && volumes.size() >= etcd.quorum() && used < etcd.quorum();
-    }
-
-    private static boolean wasLongOnNode(Facts facts, Volume volume) {
-        Instant later = volume.createdAt().plus(BlankSuspects.ONE_RUN);
-        return volume.isAttachedSince(facts.readAt().minus(BlankSuspects.ONE_RUN))
-                || snapshotsOf(facts, volume)
-                        .anyMatch(s -> s.startAt().isAfter(later) && showsData(s, volume));
-    }
-
     /** Whether something happened so long ago that an outage since then would be known. */
     static boolean hasSettled(Facts facts, Instant since) {
         return since.plus(SnapshotRecord.SETTLED).isBefore(facts.readAt());

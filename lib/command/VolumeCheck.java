@@ -1,8 +1,8 @@
 package command;
 
 import cluster.EtcdCluster;
+import cluster.NewEtcd;
 import cluster.Verdict;
-import cluster.VolumeUse;
 
 import output.EtcdReport;
 import output.StatusSection;
@@ -87,7 +87,7 @@ public record VolumeCheck(Context ops, ClusterState state) {
                         .filter(store -> store.marker() == BackupStore.Marker.MISSING)
                         .filter(store -> store.backups().isEmpty() && store.waiting().isEmpty())
                         .isPresent()
-                && VolumeUse.mayBeUnformed(state.facts(), etcd);
+                && NewEtcd.mayBeUnformed(state.facts(), etcd);
     }
 
     /** The outcome of a check is no better than this. */

@@ -5,9 +5,9 @@ import account.Snapshot;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.Facts;
+import cluster.NewEtcd;
 import cluster.QuorumJudgement;
 import cluster.Verdict;
-import cluster.VolumeUse;
 
 import command.ClusterState;
 import command.Context;
@@ -148,7 +148,7 @@ public final class CheckedCluster {
         boolean isAdded =
                 !EtcdTag.REQUIRED_ETCDS.contains(etcd)
                         && etcd(etcd)
-                                .filter(each -> VolumeUse.mayBeUnformed(facts, each))
+                                .filter(each -> NewEtcd.mayBeUnformed(facts, each))
                                 .isPresent();
         boolean hasBackup = backups(etcd).flatMap(BackupStore::newest).isPresent();
         Instant lately = facts.readAt().minus(FIRST_BACKUP);
@@ -177,9 +177,10 @@ public final class CheckedCluster {
     Map<String, List<String>> members() {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         if (scope.etcds().isEmpty()) {
-            members.put("main", List.of());
-        }
-        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+// A backup region has no volumes that would name it.
+members.putIfAbsent("main", List.of());
+}
+etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());

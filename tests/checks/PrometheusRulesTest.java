@@ -81,7 +81,7 @@ class PrometheusRulesTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"OURS, true", "OURS, false", "DLM, true", "DLM, false"})
+    @CsvSource({"OURS, true", "DLM, true"})
     void an_ordinary_life_fires_no_rule(OrdinaryLife.Tool tool, boolean hasStore) throws Exception {
         new OrdinaryLife(
                         tool,

@@ -131,7 +131,7 @@ class DeletedClusterTest {
     void verify_snapshots_says_which_member_keeps_sets_from_being_whole() {
         try (Cloud cloud = start(Worlds.named("one-volume-gone"))) {
             Harness.Ran ran = Harness.in(cloud).verifySnapshots("--cluster", C);
-            assertTrue(ran.out().contains("if you removed c intentionally"), ran.shown());
+            assertTrue(ran.refusals().contains("NO_VOLUME main/c"), ran.shown());
         }
     }
 

@@ -54,7 +54,7 @@ class MaybeEmptySetsTest {
         World half = RestoreFixture.nodesGone(Worlds.named("one-volume-gone"));
         try (Cloud cloud = Cloud.start(half, RestoreFixture.quick())) {
             Harness.Ran judged = Harness.in(cloud).verifySnapshots("--cluster", C);
-            assertTrue(judged.out().contains("do not run kops update"), judged.shown());
+            assertTrue(judged.next().getFirst().contains("verify-quorum-volumes"), judged.shown());
             assertFalse(judged.out().contains("update the cluster spec"), judged.shown());
         }
     }

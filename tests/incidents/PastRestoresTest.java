@@ -163,7 +163,7 @@ class PastRestoresTest {
         in(world).verify().mustEnd("lost", 20);
         tool.snapshotAll();
         Harness.Ran ran = tool.verify().mustEnd("lost", 20);
-        assertTrue(ran.out().contains("--tags Key=etcd-ops/maybe-empty"), ran.shown());
+        assertTrue(ran.out().contains("--set data-confirmed-"), ran.shown());
 
         World saved = RestoreFixture.worldOf(cloud);
         mustBeHealthy(in(saved.withSnapshots(s -> s.untag("etcd-ops/maybe-empty"))).verify());

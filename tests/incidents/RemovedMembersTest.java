@@ -72,7 +72,7 @@ class RemovedMembersTest {
             assertEquals(
                     1, cloud.snapshots().stream().filter(s -> s.volumeId().equals(left)).count());
             Harness.Ran sets =
-                    Harness.in(cloud).verifySnapshots("--cluster", C).mustEnd("fresh", 0);
+                    Harness.in(cloud).verifySnapshots("--cluster", C).mustEnd("at_risk", 21);
             assertEquals(List.of("restorable", "restorable"), sets.texts("sets", "verdict"));
         }
     }

@@ -358,7 +358,7 @@ class FixTagsTest {
         try (Cloud cloud = Cloud.start(world)) {
             Harness.Ran ran = fix(cloud, "--yes");
             assertEquals("done", ran.outcome(), ran.shown());
-            assertEquals(List.of("NOT_READY"), ran.reasons("main"));
+            assertEquals(List.of(), ran.reasons("main"));
         }
     }
 

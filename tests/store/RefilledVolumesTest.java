@@ -1,11 +1,9 @@
 package store;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
@@ -22,19 +20,19 @@ class RefilledVolumesTest extends BackupFixture {
     }
 
     @Test
-    void without_a_state_store_the_advised_snapshot_set_is_one_that_counts() {
-        takeSet("before", "P2D", "own", OWN);
+    void without_a_state_store_the_printed_confirmation_ends_the_alarm() {
+takeSet("before", "P2D", "own", OWN);
         List.of("a", "b", "c").forEach(this::replaceWithBlankVolume);
         backUp("PT10M", "restored", OWN);
         Harness withoutStore = Harness.in(cloud());
-        withoutStore.snapshotAll("--set", "data-confirmed-1").mustEnd("degraded", 21);
+        withoutStore.snapshotAll().mustEnd("degraded", 21);
 
-        Harness.Ran stale = withoutStore.verifySnapshots().mustEnd("stale", 20);
+Harness.Ran stale = withoutStore.verifySnapshots().mustEnd("stale", 20);
+assertFalse(stale.next().toString().contains("data-confirmed"), "it needs a decision");
+String hint = stale.texts("problems", "hint").get(stale.texts("problems", "code").indexOf("MADE_ANEW"));
 
-        assertTrue(stale.warnings().contains("MADE_ANEW"), stale.shown());
-        assertTrue(stale.out().contains("run snapshot-all with --state-store"), stale.shown());
-        assertFalse(stale.next().toString().contains("snapshot-all"), "it would not help");
-        withoutStore.snapshotAll("--state-store", StateStore.URL).mustEnd("done", 0);
-        withoutStore.verifySnapshots().mustEnd("fresh", 0);
+withoutStore.paste(hint.substring(hint.indexOf("snapshot-all"))).mustEnd("done", 0);
+withoutStore.verify().mustEnd("healthy", 0);
+withoutStore.verifySnapshots().mustEnd("fresh", 0);
     }
 }
