@@ -186,7 +186,9 @@ final class RecordedState {
                 recorded.path("state_before"),
                 (token, old) -> disk.statesBefore.put(token, state(old.asString())));
         if (recorded.path("damaged").asBoolean() && !state.isEmpty()) {
-            disk.change(data -> data.damaged(Combination.Damage.BOTH.parts()));
+            Combination.Damage damage =
+                    Combination.Damage.valueOf(recorded.path("damage").asString("BOTH"));
+            disk.change(data -> data.damaged(damage.parts()));
         }
     }
 

@@ -98,7 +98,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
     }
 
     static Stream<Arguments> openRecords() throws IOException {
-        return Kills.sample(allOpenRecords(), 37);
+        return Kills.sample(allOpenRecords(), 45);
     }
 
     static Stream<Arguments> openGoBacks() throws IOException {
@@ -106,7 +106,7 @@ class ReleasedRecoveriesTest extends RebuildFixture {
                 allOpenRecords().stream()
                         .filter(row -> row.get()[0].toString().endsWith("go-back"))
                         .toList(),
-                21);
+                24);
     }
 
     /** The home directory stays empty, as on a colleague's machine. */
@@ -357,7 +357,9 @@ class ReleasedRecoveriesTest extends RebuildFixture {
         "ce119820-rejoin, 15",
         "ce119820-restore-volumes, 13",
         "ce119820-restore-volumes, 17",
-        "ce119820-s3-backup, 15"
+        "ce119820-s3-backup, 15",
+        "8625c4a7-rejoin, 12",
+        "8625c4a7-current-survivor, 11"
     })
     void a_sample_of_the_records_is_finished(String name, int changes) throws IOException {
         the_same_command_finishes_a_record(name, changes);

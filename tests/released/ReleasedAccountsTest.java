@@ -67,6 +67,7 @@ class ReleasedAccountsTest {
         "6229b3c-etcd-manager, 'restored, stopped after 1', again",
         "6229b3c-etcd-manager, 'restored to the set, restored again', back",
         "ce119820-etcd-manager, 'restored to the set, stopped after 3', again",
+        "8625c4a7-etcd-manager, 'restored to the set, stopped after 3', again",
     })
     void a_command_ends_over_http_as_the_decisions_say(String file, String name, String way) {
         ReleasedAccount account = ReleasedChecks.account(file, name);
