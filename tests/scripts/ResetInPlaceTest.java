@@ -24,6 +24,8 @@ import practice.Worlds;
 
 import support.Harness;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -110,7 +112,6 @@ class ResetInPlaceTest {
         }
     }
 
-    /** In the simulator, a volume has been attached since its creation. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void an_added_etcd_cluster_had_no_data_unless_a_backup_shows_it(boolean hasBackup) {
@@ -124,6 +125,24 @@ class ResetInPlaceTest {
                 assertEquals(hasBackup, ran.errors().contains("CLUSTER_RESET"), ran.shown());
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false", "90, true"})
+    void without_backups_it_had_data_if_nodes_held_its_volumes_long_before(
+            int minutes, boolean isReset) {
+        Instant launchedAt = ago(2).minus(Duration.ofMinutes(minutes));
+        World world =
+                created(newCilium(200), "cilium", 2, NUMBER)
+                        .withInstances(node ->
+                                new World.Instance(
+                                        node.id(),
+                                        node.zone(),
+                                        node.state(),
+                                        node.rootDevice(),
+                                        node.tags(),
+                                        launchedAt));
+        assertEquals(isReset, isReset(byDlm(world.plus(sets(world, 0, 3, 100)))));
     }
 
     @Test

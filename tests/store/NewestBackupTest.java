@@ -228,10 +228,10 @@ class NewestBackupTest extends BackupFixture {
             backUp("PT" + hours + "H", "own", OWN);
         }
         verify("--etcd", "main").mustEnd("fresh", 0);
-        // The cluster spec, and the listing and etcd-manager's spec of each etcd cluster.
+        // The cluster spec, and the listing and both control files of each etcd cluster.
         assertEquals(
-                List.of("GetObject", "ListObjectsV2", "GetObject", "ListObjectsV2", "GetObject"),
-                s3Calls());
+                "GetObject" + " ListObjectsV2 GetObject GetObject".repeat(2),
+                String.join(" ", s3Calls()));
     }
 
     @Test
