@@ -167,7 +167,10 @@ class ResetInPlaceTest {
                                         .createdAt(ago(2))
                                         .fromSnapshot(Worlds.id("snap", set + "/" + v.id())));
         World world = backedUp(created(restored, "cilium", 4, NUMBER), "cilium", 5);
-        assertEquals(isReset, isReset(world.plus(sets(WITH_CILIUM, 3, 5)).plus(sets(restored, 0))));
+        try (Cloud cloud = start(world.plus(sets(WITH_CILIUM, 3, 5)).plus(sets(restored, 0)))) {
+            Harness.Ran ran = run(cloud, "verify-snapshots" + STORE);
+            assertEquals(isReset, ran.errors().contains("CLUSTER_RESET"), ran.shown());
+        }
     }
 
     @ParameterizedTest
