@@ -100,7 +100,7 @@ def jobs_of_units:
 # The name of one schedule can begin with that of another.
 def with_prefix($prefix):
     map((job_names as $name | select(.name == "\($prefix)-\($name)") | .name = $name) | .prefix = $prefix) as $own
-    | [.[].name | select(endswith("-snapshot")) | rtrimstr("-snapshot")] as $found
+    | [.[].name | select(endswith("-verify-snapshots")) | rtrimstr("-verify-snapshots")] as $found
     | if $own == [] and $found != [] then fail("no schedule has NAME=\($prefix). Found: \($found | join(", "))"; 2) else $own end;
 
 # Without the array, the try of jq 1.6 also catches what happens after it.
@@ -108,15 +108,18 @@ def json: [try fromjson catch null][0];
 
 def options_of_args: map(if startswith("--") then "\n" + sub("="; " ") else " " + . end) | add // "" | ltrimstr("\n") | split("\n");
 
+# The job that tells how the schedule was generated. With --checks-only, no job takes snapshots.
+def origin: .snapshot // .["verify-snapshots"];
+
 def jobs($what):
     json as $json
     | if $json.Resources then [$json | jobs_of_stack]
       elif $json.items then [$json | jobs_of_cronjobs] | with_prefix($ENV.NAME)
       else [jobs_of_units] | with_prefix($ENV.NAME) end
-    | if any(.[]; .name == "snapshot") then . else fail("the \($what) schedule is missing or incomplete"; 2) end
     | (first(.[] | select(.words == null)) | fail("cannot read the command of the \($what) job \(.name)"; 2)) // .
     | map(.options = (.words[1:] | options_of_args))
-    | INDEX(.name);
+    | INDEX(.name)
+    | if origin then . else fail("the \($what) schedule is missing or incomplete"; 2) end;
 
 # ---- The options that generate a schedule again
 
@@ -141,7 +144,7 @@ def derived_options:
 # Before 0.8.0, operators added --metrics to the unit by hand.
 def options:
     jobs("deployed")
-    | ((.snapshot.recorded | values | .[index("--cluster "):]) // derived_options) as $options
+    | ((origin.recorded | values | .[index("--cluster "):]) // derived_options) as $options
     | [$options, (.["verify-snapshots"] | option("--metrics") | unescaped | select($options | contains(" --metrics ") | not))] | join(" ");
 
 # ---- What an upgrade changes
@@ -223,24 +226,52 @@ def comparable:
             | if .Input then .Input |= (text_of_property | json // . | if type == "object" then arguments else . end) else arguments end
          end);
 
-# Turns what this release generates into what 0.7.1 generated for the same options.
+# Turns what this release generates into what 0.8.0 generated for the same options, as far as both have it.
+def as_of_0_8_0:
+    del(.Resources.PrecautionsAlarm)
+    | (.Resources[] | select(.Type == "AWS::CloudWatch::Alarm").Properties) |=
+        (del(.AlarmName, .OKActions, .WarmUpConfiguration)
+        + {EvaluationPeriods: 3, DatapointsToAlarm: 1, TreatMissingData: "missing", InsufficientDataActions: .AlarmActions}
+        | .Period -= (if .Period > 86400 then 3600 else 900 end)
+        | .AlarmDescription[] |= sub(" \\(runbooks/\\S+\\)"; ""));
+
+# The same from 0.8.0 to 0.7.1.
 def as_of_0_7_1:
     if .Resources then
         del(.Rules, .Outputs, .Parameters.Topic, .Conditions.Own, .Resources.Alarms.Condition)
         | .Parameters.Email = {Type: "String", Description: "Email address for alarm notifications"}
-        | walk(if field("Fn::If")[0] == "Own" then {Ref: "Alarms"} elif field("TreatMissingData") == "notBreaching" then .Period = 7200 else . end)
+        | walk(if field("Fn::If")[0] == "Own" then {Ref: "Alarms"} else . end)
     else del(.[].spec.jobTemplate.spec.template.spec.containers[]?.resources) end;
+
+# Without the permissions and the output that 0.9.0 has added or removed.
+def common_with_0_8_0:
+    ["ec2:DescribeVolumeStatus", "ec2:ListVolumesInRecycleBin", "ec2:ListSnapshotsInRecycleBin", "s3:GetLifecycleConfiguration", "s3:GetObjectTagging"] as $actions
+    | del(.Outputs.VolumesFunctionArn)
+    | walk(if field("Effect") then .Action |= ([.] | flatten) - $actions | .Resource |= ([.] | flatten) - [{"Fn::GetAtt": ["VolumesFunction", "Arn"]}] else . end);
+
+# Since 0.9.0, the check and its alarm do the work of verify-volumes, and of an alarm for each kind of danger.
+def successor:
+    sub("-verify-volumes"; "-verify-snapshots") | sub("^VerifyVolumes"; "VerifySnapshots") | sub("^Volumes"; "Verify")
+    | sub("^(Danger|Reset|SnapshotsFail|StoreUnread|BackupsArchived|MarkerExpires(Soon)?|(Main|Other)(Marker|Restore|(Sets|Backups)Stale|Degraded|AtRisk|Lost))Alarm$"; "VerifyAlarm");
+
+# Adds the successor of each such part under its old name. An edit that the successor lacks, such as another pager, then shows as reverted.
+def with_successors($deployed):
+    if .Resources then .Resources |= with_successors($deployed.Resources)
+    else . as $parts | . + ($deployed | with_entries(.value = $parts[.key | successor])) end;
+
+# Whether a difference is only that between such a part and its successor. Of an alarm, only the actions matter.
+def is_replaced:
+    any(.path[:2][]; . != successor)
+    and (.path | join(".") | test("Description|[nN]ame|Arn|Input|ScheduleExpression|schedule|OnCalendar|ExecStart.(command|args)|containers.verify|Alarm.Properties.(?!\\w*Actions)"));
 
 # Matches "PATH: VALUE" for what releases before 0.7.1 generated differently.
 def before_0_7_1:
     [
         ": null$",
         "\\.(AlarmDescription|Statement)\\b",
-        "DangerAlarm.Properties.(EvaluationPeriods: 1|TreatMissingData: \"ignore\")$",
         "FlexibleTimeWindow.Mode: \"OFF\"$",
         "(ScheduleExpression: \"cron\\(|schedule: \")([2-5]5 \\*|55 0|50 4|50 12|20 5) \\* \\* ",
-        "OnCalendar: \"\\*-\\*-\\* (\\*:[2-4]5|0:55|4:50|12:50):00 UTC\"$",
-        "VerifyVolumesSchedule.*GetAtt: \\[\"VerifyFunction\""
+        "OnCalendar: \"\\*-\\*-\\* (\\*:[2-4]5|0:55|4:50|12:50):00 UTC\"$"
     ] | join("|");
 
 # Each value that differs both from what was generated, and from what will be deployed. Of long lists, only the items that change.
@@ -252,9 +283,14 @@ def reverted($unedited; $new):
     else {path: [], was: ., becomes: $new} end;
 
 def edits($unedited_text; $new_text):
-    jobs("deployed").snapshot as $origin | ($new_text | tree) as $new
-    | tree | replaced_by($new) | comparable
-    | reverted($unedited_text | tree | if $origin.version then . else as_of_0_7_1 end | comparable; $new | comparable)
+    (jobs("deployed") | origin) as $origin | ($origin.version | IN(null, "0.8.0")) as $is_old | tree as $deployed
+    | def generated: tree | if $is_old then with_successors($deployed) else . end;
+      def compared: comparable | if $is_old then common_with_0_8_0 else . end;
+      def as_released: if $is_old and .Resources then as_of_0_8_0 else . end | if $origin.version then . else as_of_0_7_1 end;
+    ($new_text | generated) as $new
+    | $deployed | replaced_by($new) | compared
+    | reverted($unedited_text | generated | as_released | compared; $new | compared)
+    | select($is_old and is_replaced | not)
     | select($origin.recorded or ("\(.path | join(".")): \(.was | tojson)" | test(before_0_7_1) | not));
 
 def shown: if IN(null, "", []) then "(none)" else tojson | if length > 300 then .[:300] + "..." else . end end;
@@ -265,15 +301,19 @@ def is_of_installation: .path[1] == "Environment" and (.path[2] | IN(of_installa
 
 def section($title): if . == [] then empty else $title, .[] end;
 
+# The part of the check that replaces the job verify-volumes.
+def check_of_volumes: .["verify-snapshots"] | .words[0] = "verify-quorum-volumes" | .options = [option("--cluster")];
+
 # Exits 20 if the new schedule reverts an edit, drops a job or a setting, or keeps fewer snapshot sets.
 # $unedited_text is what this release generates for the deployed options.
 def compare($unedited_text; $new_text):
-    jobs("deployed") as $old | ($new_text | jobs("new")) as $new
+    jobs("deployed") as $old | ($new_text | jobs("new") | if $old["verify-volumes"] then .["verify-volumes"] = check_of_volumes else . end) as $new
     | [edits($unedited_text; $new_text)] as $differences
     | ($differences | map(select(is_of_installation | not) | line_of_edit)) as $edits
     | [($old + $new | keys_unsorted[]) as $name | change_of($name; $old; $new) | select(.removed + .added != [])]
     | [
-        (select($old.snapshot.recorded | not) | "Warning: this schedule is older than 0.7.1. The upgrade also resets deleted settings, IAM policies and alarm descriptions, without listing them."),
+        ($old["verify-volumes"] | values | "verify-snapshots now also checks the volumes, and replaces the job verify-volumes."),
+        (select($old | origin.recorded | not) | "Warning: this schedule is older than 0.7.1. The upgrade also resets deleted settings, IAM policies and alarm descriptions, without listing them."),
         ($differences | map(select(is_of_installation) | .path |= .[2:] | line_of_edit) | unique | section("The units take these values from your shell:")),
         ($edits | section("The new schedule reverts these edits:")),
         (.[] | lines_of_change),
@@ -282,3 +322,6 @@ def compare($unedited_text; $new_text):
     | if $edits == [] and all(.[]; .loses | not) then $lines[], "The new schedule keeps every job, its settings and its retention."
       else $lines + ["Error: the new schedule loses an edit, a job, a setting or snapshot sets. Do not deploy it unless you intend that.\n"]
           | join("\n") | halt_error(20) end;
+
+# The names of the deployed units or CronJobs that the new schedule lacks.
+def dropped($new_text): (jobs("deployed") | keys) - ($new_text | jobs("new") | keys) | "\($ENV.NAME)-\(.[])";

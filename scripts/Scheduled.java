@@ -32,7 +32,7 @@ import scripts.schedule.Dockerfile;
 import scripts.schedule.Schedule;
 import scripts.schedule.ScheduleOptions;
 import scripts.schedule.Stack;
-import scripts.schedule.TemplateText;
+import scripts.schedule.Target;
 import scripts.schedule.UnitWriter;
 import scripts.schedule.WriteErrors;
 import scripts.schedule.Zip;
@@ -72,7 +72,8 @@ import java.util.concurrent.Callable;
         },
         footer = {
             "  ./jbang scheduled --zip etcd-ops.zip",
-            "  ./jbang scheduled --template --cluster k8s.mycompany.tld > etcd-ops.json"
+            "  ./jbang scheduled --template --cluster k8s.mycompany.tld > etcd-ops.json",
+            "  ./jbang scheduled --template --checks-only --interval 12h > etcd-ops.json"
         })
 public final class Scheduled implements Callable<Integer> {
     @Option(
@@ -146,11 +147,12 @@ public final class Scheduled implements Callable<Integer> {
         } else if (zip != null) {
             Zip.pack(Scheduled.class, zip);
         } else if (fleet) {
-            printJson(Stack.Fleet.template(prefix));
+            console.out().println(json(Stack.Fleet.template(prefix)));
         } else if (template) {
             printTemplate(schedule);
         } else if (image != null) {
-            printJson(CronJobs.of(prefix, options.target(console), schedule, image));
+            Target target = options.target(console);
+            console.out().println(json(CronJobs.of(prefix, target, schedule, image)));
         } else {
             schedule.metrics().ifPresent(this::warnIfUnwritable);
             List<String> typed = spec.commandLine().getParseResult().originalArgs();
@@ -184,7 +186,7 @@ public final class Scheduled implements Callable<Integer> {
         boolean hasJobs = template || systemd != null || image != null;
         if (!hasJobs && options.changeJobs()) {
             throw wrongUsage(
-                    "--interval, --max-backup-age, --to-region and the --keep options require --template, --systemd or --cronjob");
+                    "--checks-only, --interval, --max-backup-age, --to-region and the --keep options require --template, --systemd or --cronjob");
         }
     }
 
@@ -202,12 +204,14 @@ public final class Scheduled implements Callable<Integer> {
         String cluster = options.cluster(console.env());
         String stateStore = options.stateStoreOrWarn(console);
         String name = options.name().orElse("");
-        console.out().println(TemplateText.of(Stack.template(cluster, stateStore, schedule, name)));
+        String json = json(Stack.template(cluster, stateStore, schedule, name));
+        // Indented, a template with a second region exceeds the 51,200 bytes that CloudFormation
+        // accepts in a request (API reference, CreateStack).
+        json.lines().map(String::strip).forEach(console.out()::println);
     }
 
-    private void printJson(Map<String, Object> tree) {
-        String json = new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(tree);
-        console.out().println(json);
+    private static String json(Map<String, Object> tree) {
+        return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(tree);
     }
 
     public static int run(String[] typed, Console console) {

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Where a stack's alarms go: to the team's SNS topic, or to its own with an email subscription. */
 final class AlarmTopic {
-    /** The name of a condition. It is short because every alarm repeats it. */
+    /** The name of a condition. */
     static final String IS_OWN = "Own";
 
     static final Map<String, Object> ARN =

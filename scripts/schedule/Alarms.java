@@ -4,80 +4,75 @@ import static scripts.schedule.Stack.map;
 import static scripts.schedule.Stack.ref;
 import static scripts.schedule.Stack.resource;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The CloudWatch alarms of a stack. The operator sees only the notification, so each description
- * ends in the command that shows the problem.
+ * The CloudWatch alarms of a stack: one for each job, and one for the precautions. The operator
+ * sees only the notification, so each description has the runbook and the command that shows the
+ * problem.
  */
 record Alarms(Target target) {
+    private static final String RUNBOOK = "runbooks/scheduled-backups.md#";
+
     /** A description may have 1,024 characters, and the cluster's name is filled in later. */
     private static final int LONGEST_COMMAND = 700;
 
-    /** Lambda reports 0 errors for a good run, so no data means that nothing ran. */
-    Map<String, Object> ofJob(Job job, String function) {
-        Map<String, Object> alarm = alarm("The job " + job.name() + " failed or did not run", job);
-        alarm.putAll(map("Namespace", "AWS/Lambda", "MetricName", "Errors", "Statistic", "Sum"));
-        alarm.put("Dimensions", List.of(map("Name", "FunctionName", "Value", ref(function))));
-        alarm.putAll(expectingEveryRun(job));
+    /**
+     * Lambda reports 0 errors for a good run, so no data means that nothing ran. A new alarm has no
+     * data either, so it waits for the first run (CloudWatch User Guide, "Alarm warm-up periods").
+     */
+    Map<String, Object> ofJob(Job job) {
+        String meaning = "The job " + job.name() + " failed or did not run";
+        boolean isCheck = job.command().equals("verify-snapshots");
+        String section = isCheck ? "the-check-fails" : "a-job-fails-or-does-not-run";
+        Map<String, Object> alarm = alarm(job.name(), meaning, section, job);
+        alarm.putAll(metric("AWS/Lambda", "Errors", "FunctionName", job.role() + "Function"));
+        alarm.put("TreatMissingData", "breaching");
+        long minutes = period(job).toMinutes();
+        alarm.put("WarmUpConfiguration", map("WarmUpPeriodDurationInMinutes", minutes));
         return resource("CloudWatch::Alarm", alarm);
-    }
-
-    /** By logical id: one for each {@link DangerKind}, and one for any danger. */
-    Map<String, Object> ofDangers(List<Job> jobs) {
-        Map<String, Object> alarms = new LinkedHashMap<>();
-        // A check that cannot finish logs no count. Its job's alarm may be on already.
-        Job check = jobOf(DangerKind.Check.SETS, jobs);
-        Map<String, Object> any =
-                alarm("Something endangers a recovery, or its check fails", check);
-        any.putAll(expectingEveryRun(check));
-        alarms.put("DangerAlarm", onMetric(LogMetrics.DANGERS, any));
-        for (DangerKind kind : DangerKind.all()) {
-            if (kind.check() != DangerKind.Check.STORE || !target.stateStore().isEmpty()) {
-                Map<String, Object> alarm = alarm(kind.meaning(), jobOf(kind.check(), jobs));
-                // If a check is late, CloudWatch evaluates the data point of the one before it.
-                alarm.putAll(map("Period", 3_600, "EvaluationPeriods", 1));
-                alarm.put("TreatMissingData", "notBreaching");
-                alarms.put(kind.name() + "Alarm", onMetric(kind.name(), alarm));
-            }
-        }
-        return alarms;
     }
 
     /**
-     * Missing data notifies too, except for a new alarm, which begins without data. One run of
-     * three may come a little late.
+     * A precaution does not fail the check, so it cannot hide an error. A check that cannot finish
+     * logs no count, and leaves this alarm as it is.
      */
-    private static Map<String, Object> expectingEveryRun(Job job) {
-        Map<String, Object> settings = map("Period", job.when().interval().toSeconds());
-        settings.putAll(map("EvaluationPeriods", 3, "DatapointsToAlarm", 1));
-        settings.put("TreatMissingData", "missing");
-        settings.put("InsufficientDataActions", List.of(AlarmTopic.ARN));
-        return settings;
-    }
-
-    /** The cluster's own jobs come before those for its copies. */
-    private static Job jobOf(DangerKind.Check check, List<Job> jobs) {
-        return jobs.stream()
-                .filter(job -> job.command().equals(check.command()))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static Map<String, Object> onMetric(String name, Map<String, Object> alarm) {
-        alarm.putAll(map("Namespace", LogMetrics.NAMESPACE, "MetricName", name));
-        alarm.put("Dimensions", List.of(map("Name", "Cluster", "Value", ref("Cluster"))));
-        alarm.put("Statistic", "Maximum");
+    Map<String, Object> ofPrecautions(Job check) {
+        Map<String, Object> alarm =
+                alarm("precautions", "A precaution is due", "a-precaution-is-due", check);
+        alarm.putAll(metric(LogMetrics.NAMESPACE, LogMetrics.PRECAUTIONS, "Cluster", "Cluster"));
+        alarm.put("TreatMissingData", "ignore");
         return resource("CloudWatch::Alarm", alarm);
     }
 
-    private Map<String, Object> alarm(String meaning, Job job) {
-        Map<String, Object> alarm = map("AlarmDescription", meaning + ". " + advice(job));
+    /**
+     * CloudWatch evaluates a sliding window of this length (CloudFormation Template Reference,
+     * EvaluationWindow). It always has a run, because it allows for one that takes 15 minutes, and
+     * for pruning that starts 30 minutes late. A failed run leaves it soon after the next run.
+     */
+    private static Duration period(Job job) {
+        Duration interval = job.when().interval();
+        return interval.plusMinutes(interval.toDays() == 0 ? 15 : 60);
+    }
+
+    private static Map<String, Object> metric(
+            String namespace, String name, String dimension, String reference) {
+        Map<String, Object> metric = map("Namespace", namespace, "MetricName", name);
+        metric.put("Dimensions", List.of(map("Name", dimension, "Value", ref(reference))));
+        return metric;
+    }
+
+    private Map<String, Object> alarm(String name, String meaning, String section, Job job) {
+        Map<String, Object> alarm = map("AlarmName", Stack.name(name));
+        alarm.put("AlarmDescription", meaning + " (" + RUNBOOK + section + "). " + advice(job));
+        alarm.putAll(map("Period", period(job).toSeconds(), "EvaluationPeriods", 1));
+        alarm.put("Statistic", "Sum");
         alarm.putAll(map("Threshold", 0, "ComparisonOperator", "GreaterThanThreshold"));
         alarm.put("AlarmActions", List.of(AlarmTopic.ARN));
+        alarm.put("OKActions", List.of(AlarmTopic.ARN));
         return alarm;
     }
 

@@ -2,11 +2,16 @@ package scripts.schedule;
 
 import static scripts.schedule.Stack.map;
 
+import output.CheckResult;
+
+import report.Problem;
+
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -15,7 +20,7 @@ import java.util.Map;
  */
 final class LogMetrics {
     static final String NAMESPACE = "etcd-ops";
-    static final String DANGERS = "RecoveryDangers";
+    static final String PRECAUTIONS = "RecoveryPrecautions";
 
     private LogMetrics() {}
 
@@ -31,34 +36,37 @@ final class LogMetrics {
                                 report.path("freshness"),
                                 now));
         lines.addAll(ages("NewestBackupAge", report.path("s3_backups"), now));
-        if (!areCopies && report.path("cluster").isString()) {
+        if (!areCopies && !report.path("freshness").isEmpty()) {
             lines.addAll(dangers(report, now));
         }
         return lines;
     }
 
-    /**
-     * Only a 0 ends an alarm at once. Without data points, CloudWatch goes on evaluating the last
-     * one (CloudWatch User Guide, "How alarm state is evaluated when data is missing").
-     */
     private static List<Map<String, Object>> dangers(JsonNode report, Instant now) {
+        List<Problem> dangers =
+                report.path("problems")
+                        .valueStream()
+                        .map(LogMetrics::problem)
+                        .filter(CheckResult::isAlarming)
+                        .toList();
         Map<String, Object> cluster = map("Cluster", report.path("cluster").asString());
         List<Map<String, Object>> lines = new ArrayList<>();
-        if (!report.path("freshness").isEmpty()) {
-            lines.add(line(DANGERS, "Count", DangerKind.dangers(report).count(), cluster, now));
-        }
-        String command = report.path("command").asString();
-        for (DangerKind kind : DangerKind.all()) {
-            if (!kind.check().command().equals(command)) {
-                continue;
-            }
-            if (kind.isIn().test(report)) {
-                lines.add(line(kind.name(), "Count", 1, cluster, now));
-            } else if (kind.check().isCompleteIn(report)) {
-                lines.add(line(kind.name(), "Count", 0, cluster, now));
-            }
+        lines.add(line("RecoveryDangers", "Count", dangers.size(), cluster, now));
+
+        // A 0 ends the alarm, so it needs a check that has read everything.
+        long precautions = dangers.stream().filter(danger -> !danger.isError()).count();
+        boolean hasEndedEarly = report.path("summary").isEmpty();
+        boolean isComplete = !hasEndedEarly && dangers.stream().noneMatch(CheckResult::isUnread);
+        if (precautions > 0 || isComplete) {
+            lines.add(line(PRECAUTIONS, "Count", precautions, cluster, now));
         }
         return lines;
+    }
+
+    private static Problem problem(JsonNode json) {
+        Problem.Severity severity =
+                Problem.Severity.valueOf(json.path("severity").asString().toUpperCase(Locale.ROOT));
+        return new Problem(json.path("code").asString(), severity, "", "", "");
     }
 
     private static List<Map<String, Object>> ages(String name, JsonNode entries, Instant now) {

@@ -18,12 +18,14 @@ import java.util.zip.CRC32;
 /**
  * How often snapshot sets are taken and which are kept. All deployments get their jobs from here.
  *
+ * @param hasOnlyChecks whether another tool takes the snapshots, at this interval, and deletes them
  * @param retention the --keep options for prune-snapshots
  * @param maxBackupAge empty if no state store is known
  * @param testsRestore whether a daily job starts etcd from the newest snapshot set
  * @param metrics the file that the hourly verify-snapshots writes
  */
 public record Schedule(
+        boolean hasOnlyChecks,
         Duration interval,
         List<String> retention,
         Optional<Duration> maxBackupAge,
@@ -36,6 +38,13 @@ public record Schedule(
 
     /** The age check fails once this many snapshot sets in a row are missing. */
     private static final int MISSED_RUNS = 3;
+
+    /**
+     * Another tool's failures raise no alarm of ours, so its first missing snapshot fails the check.
+     * Data Lifecycle Manager may start an hour late (its API reference, CreateRule), and the
+     * snapshots get another hour to complete.
+     */
+    private static final Duration OTHER_TOOLS_DELAY = Duration.ofHours(2);
 
     /** Pruning starts at one of this many times, five minutes apart. */
     private static final int PRUNE_SLOTS = 36;
@@ -61,7 +70,7 @@ public record Schedule(
                 Report.TOOL_VERSION);
     }
 
-    /** The options with which verify-snapshots fails for the S3 backups. */
+    /** The limit for the S3 backups. */
     private List<String> backupOptions() {
         return maxBackupAge
                 .map(age -> List.of("--max-backup-age", DurationForm.shortest(age)))
@@ -81,6 +90,9 @@ public record Schedule(
         if (!name.isEmpty()) {
             words.addAll(List.of("--name", name));
         }
+        if (hasOnlyChecks) {
+            words.add("--checks-only");
+        }
         words.addAll(List.of("--interval", DurationForm.shortest(interval)));
         words.addAll(retention);
         words.addAll(backupOptions());
@@ -94,21 +106,18 @@ public record Schedule(
 
     /** The job that takes the snapshots comes first. */
     List<Job> jobs(String cluster) {
-        String maxAge = DurationForm.shortest(interval.multipliedBy(MISSED_RUNS));
-        List<String> checkAge =
-                new ArrayList<>(
-                        List.of("verify-snapshots", "--cluster", cluster, "--max-age", maxAge));
-        checkAge.addAll(backupOptions());
-        checkAge.addAll(metricsOptions());
-        List<String> checkVolumes = List.of("verify-quorum-volumes", "--cluster", cluster);
+        if (hasOnlyChecks) {
+            return testsRestore
+                    ? List.of(check(cluster), restoreTest(cluster))
+                    : List.of(check(cluster));
+        }
         List<String> prune = new ArrayList<>(List.of("prune-snapshots", "--cluster", cluster));
         prune.addAll(retention);
         prune.add("--yes");
         Duration delay = pruneDelay(cluster);
 
         List<Job> others = new ArrayList<>();
-        others.add(new Job("verify-snapshots", "Verify", Recurrence.hourly(35), checkAge));
-        others.add(new Job("verify-volumes", "Verify", Recurrence.hourly(45), checkVolumes));
+        others.add(check(cluster));
         others.add(new Job("prune", "Prune", Recurrence.daily(3, 0).plus(delay), prune));
         copies.ifPresent(second -> others.addAll(second.jobs(cluster, retention, delay)));
         if (testsRestore) {
@@ -122,10 +131,30 @@ public record Schedule(
         return jobs;
     }
 
+    Job check(String cluster) {
+        List<String> words = new ArrayList<>(List.of("verify-snapshots", "--cluster", cluster));
+        words.addAll(ageOptions());
+        words.addAll(backupOptions());
+        words.addAll(metricsOptions());
+        return new Job("verify-snapshots", "Verify", Recurrence.hourly(35), words);
+    }
+
+    private List<String> ageOptions() {
+        Duration maxAge =
+                hasOnlyChecks
+                        ? interval.plus(OTHER_TOOLS_DELAY)
+                        : interval.multipliedBy(MISSED_RUNS);
+        return List.of("--max-age", DurationForm.shortest(maxAge));
+    }
+
+    /** Our own snapshots are at least daily, which the default --max-age allows for. */
     private Job restoreTest(String cluster) {
         List<String> words =
                 new ArrayList<>(
                         List.of("verify-snapshots", "--cluster", cluster, "--start", "--inspect"));
+        if (hasOnlyChecks) {
+            words.addAll(ageOptions());
+        }
         words.addAll(backupOptions());
         return new Job("prove", "Verify", Recurrence.daily(5, 20), words);
     }

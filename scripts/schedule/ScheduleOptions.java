@@ -63,6 +63,12 @@ public final class ScheduleOptions {
     private String stateStore;
 
     @Option(
+            names = "--checks-only",
+            description =
+                    "deploy only the checks, with read-only roles, because another tool takes the snapshots")
+    private boolean hasOnlyChecks;
+
+    @Option(
             names = "--interval",
             paramLabel = "DURATION",
             converter = DurationForm.class,
@@ -70,7 +76,7 @@ public final class ScheduleOptions {
             description =
                     "the time between snapshot sets: "
                             + Schedule.INTERVALS
-                            + " (default: ${DEFAULT-VALUE})")
+                            + "; with --checks-only, that of the other tool (default: ${DEFAULT-VALUE})")
     private Duration interval;
 
     @Option(
@@ -148,7 +154,7 @@ public final class ScheduleOptions {
     public boolean changeJobs() {
         boolean setsInterval = spec.commandLine().getParseResult().hasMatchedOption("--interval");
         boolean setsRetention = !keep.arguments(Map.of()).isEmpty();
-        boolean setsChecks = maxBackupAge != null;
+        boolean setsChecks = hasOnlyChecks || maxBackupAge != null;
         boolean addsCopies = toRegion != null;
         return setsInterval || setsRetention || setsChecks || addsCopies;
     }
@@ -156,7 +162,9 @@ public final class ScheduleOptions {
     /** Throws a usage error if the options do not fit together. */
     public Schedule schedule(
             Map<String, String> env, boolean testsRestore, Optional<Path> metrics) {
-        if (!Schedule.supports(interval)) {
+        if (hasOnlyChecks) {
+            checkOptionsOfChecks();
+        } else if (!Schedule.supports(interval)) {
             throw wrongUsage(
                     "--interval must be at least 5m, and divide an hour or a day evenly. Use one of "
                             + Schedule.INTERVALS);
@@ -167,8 +175,20 @@ public final class ScheduleOptions {
         if (maxBackupAge != null && backupAge.isEmpty()) {
             throw wrongUsage("--max-backup-age needs --state-store or KOPS_STATE_STORE");
         }
-        List<String> retention = keep.arguments(Schedule.DEFAULT_RETENTION);
-        return new Schedule(interval, retention, backupAge, copies, testsRestore, metrics);
+        List<String> retention =
+                hasOnlyChecks ? List.of() : keep.arguments(Schedule.DEFAULT_RETENTION);
+        return new Schedule(
+                hasOnlyChecks, interval, retention, backupAge, copies, testsRestore, metrics);
+    }
+
+    private void checkOptionsOfChecks() {
+        if (toRegion != null || kmsKey != null || !keep.arguments(Map.of()).isEmpty()) {
+            throw wrongUsage(
+                    "--checks-only neither copies nor prunes snapshots. Remove --to-region, --kms-key and the --keep options");
+        }
+        if (interval.toMinutes() < 5) {
+            throw wrongUsage("--interval must be at least 5m");
+        }
     }
 
     private Optional<SecondRegion> secondRegion(Map<String, String> env) {

@@ -45,21 +45,23 @@ public final class Stack {
         resources.put("Failures", resource("SQS::Queue", "MessageRetentionPeriod", 1_209_600, "SqsManagedSseEnabled", true));
         resources.put("Alarms", AlarmTopic.resource());
         List<Job> all = schedule.jobs(named).stream().map(job -> repeated(job.forCluster(CLUSTER))).toList();
-        Job.byRole(all).forEach((role, jobs) -> addRole(resources, role, jobs, target));
+        all.forEach(job -> addRole(resources, job, target));
         all.forEach(job -> addFunction(resources, job, target));
-        resources.putAll(new Alarms(target).ofDangers(all));
+        resources.put("PrecautionsAlarm", new Alarms(target).ofPrecautions(schedule.check(CLUSTER)));
         resources.put("StartRole", role(service("scheduler"), map("start", policy(List.of(
-                allow("lambda:InvokeFunction", all.stream().map(job -> arn(function(job) + "Function")).toList()),
+                allow("lambda:InvokeFunction", all.stream().map(job -> arn(job.role() + "Function")).toList()),
                 allow("sqs:SendMessage", FAILURES))))));
         // Nobody deletes snapshots of many accounts at once.
+        List<String> safe = schedule.hasOnlyChecks() ? List.of("VerifyFunction") : List.of("SnapshotFunction", "VerifyFunction");
         Map<String, Object> ofFleet = role(map("AWS", "arn:${AWS::Partition}:iam::${Fleet}:root"), map("start", policy(List.of(
-                allow("lambda:InvokeFunction", List.of(arn("SnapshotFunction"), arn("VerifyFunction")))))),
+                allow("lambda:InvokeFunction", safe.stream().map(Stack::arn).toList())))),
                 "RoleName", name("start", "${AWS::Region}"));
         ofFleet.put("Condition", "HasFleet");
         resources.put("FleetRole", ofFleet);
         all.forEach(job -> resources.put(words(job.name()) + "Schedule", schedule(job)));
         return map("AWSTemplateFormatVersion", "2010-09-09",
-                "Description", "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
+                "Description", schedule.hasOnlyChecks() ? "Scheduled checks of a kops cluster's etcd volumes and backups, with alarms"
+                        : "Scheduled snapshots of a kops cluster's etcd volumes, with checks, pruning and alarms",
                 "Metadata", schedule.origin(List.of("--template"), new Target(named, "", stateStore), name),
                 "Parameters", map(
                         // It stands in the conditions of roles, where a blank would match nothing.
@@ -82,13 +84,13 @@ public final class Stack {
                         "HasRegionalBucket", map("Fn::Equals", List.of(ref("BucketPerRegion"), "yes")),
                         AlarmTopic.IS_OWN, isEmpty("Topic")),
                 "Resources", substituted(resources),
-                "Outputs", outputs());
+                "Outputs", outputs(safe));
     }
 
     /** Names only the functions that are safe to invoke at any time. */
-    private static Map<String, Object> outputs() {
+    private static Map<String, Object> outputs(List<String> functions) {
         Map<String, Object> outputs = map("TopicArn", map("Value", AlarmTopic.ARN), "FailureQueueArn", map("Value", FAILURES));
-        for (String function : List.of("SnapshotFunction", "VerifyFunction", "VolumesFunction")) {
+        for (String function : functions) {
             outputs.put(function + "Arn", map("Value", arn(function)));
         }
         return outputs;
@@ -113,33 +115,29 @@ public final class Stack {
     }
 
     /** A name that a machine of many accounts can know. */
-    private static Map<String, Object> name(String... words) {
+    static Map<String, Object> name(String... words) {
         List<Object> parts = new ArrayList<>(List.of(map("Fn::If", List.of("HasName", ref("Name"), ref("AWS::StackName")))));
         parts.addAll(List.of(words));
         return map("Fn::Join", List.of("-", parts));
     }
 
-    /** Each job has its own function, because Lambda counts errors and runs by function, and an alarm must name the job. */
-    private static String function(Job job) {
-        return job.name().equals("verify-volumes") ? "Volumes" : job.role();
-    }
-
-    private static void addRole(Map<String, Object> resources, String role, List<Job> jobs, Target target) {
+    private static void addRole(Map<String, Object> resources, Job job, Target target) {
+        String role = job.role();
         resources.put(role + "Log", resource("Logs::LogGroup", "RetentionInDays", 90));
         resources.put(role + "Role", role(service("lambda"), map(
-                "commands", target.policy(jobs),
+                "commands", target.policy(List.of(job)),
                 "reports", policy(List.of(allow(List.of("logs:CreateLogStream", "logs:PutLogEvents"), arn(role + "Log")),
                         allow("sqs:SendMessage", FAILURES))))));
     }
 
+    /** Each job has its own function, because Lambda counts errors and runs by function, and an alarm must name the job. */
     private static void addFunction(Map<String, Object> resources, Job job, Target target) {
         String role = job.role();
-        String function = function(job);
         Map<String, Object> variables = map("KOPS_CLUSTER_NAME", CLUSTER);
         variables.putAll(target.of(job).environment());
         variables.remove("AWS_REGION"); // Lambda sets it, and reserves the name (Lambda Developer Guide, environment variables).
-        resources.put(function + "Function", resource("Lambda::Function",
-                "FunctionName", name(function.toLowerCase(Locale.ROOT)),
+        resources.put(role + "Function", resource("Lambda::Function",
+                "FunctionName", name(role.toLowerCase(Locale.ROOT)),
                 "Handler", "Scheduled::handle", "Runtime", "java25",
                 "Architectures", List.of("arm64"), "MemorySize", 1024, "Timeout", LONGEST_S, "Role", arn(role + "Role"),
                 "Code", map("S3Bucket", map("Fn::If", List.of("HasRegionalBucket", "${Bucket}-${AWS::Region}", ref("Bucket"))),
@@ -147,10 +145,10 @@ public final class Stack {
                 "Environment", map("Variables", variables),
                 "LoggingConfig", map("LogGroup", ref(role + "Log"))));
         // A repeated snapshot adds what its set lacks. A repeated judgement would only say the same again.
-        resources.put(function + "Retries", resource("Lambda::EventInvokeConfig", "FunctionName", ref(function + "Function"),
+        resources.put(role + "Retries", resource("Lambda::EventInvokeConfig", "FunctionName", ref(role + "Function"),
                 "Qualifier", "$LATEST", "MaximumRetryAttempts", role.equals("Snapshot") ? 2 : 0,
                 "DestinationConfig", map("OnFailure", map("Destination", FAILURES))));
-        resources.put(function + "Alarm", new Alarms(target).ofJob(job, function + "Function"));
+        resources.put(role + "Alarm", new Alarms(target).ofJob(job));
     }
 
     private static Map<String, Object> schedule(Job job) {
@@ -165,7 +163,7 @@ public final class Stack {
         return resource("Scheduler::Schedule",
                 "ScheduleExpression", "cron(" + job.when().cron() + " * * ? *)",
                 "FlexibleTimeWindow", window,
-                "Target", map("Arn", arn(function(job) + "Function"), "RoleArn", arn("StartRole"), "Input", event(words),
+                "Target", map("Arn", arn(job.role() + "Function"), "RoleArn", arn("StartRole"), "Input", event(words),
                         "RetryPolicy", map("MaximumRetryAttempts", 3, "MaximumEventAgeInSeconds", 3_000),
                         "DeadLetterConfig", map("Arn", FAILURES)));
     }

@@ -34,16 +34,13 @@ public final class Zip {
         }
         Map<String, byte[]> entries = new TreeMap<>();
         List<Path> libraries = librariesOf(own);
-        // A fat jar stays whole: unpacked, it would exceed Lambda's upload limit.
+        // A fat jar stays whole, because its libraries need more than their classes.
         if (!libraries.isEmpty()) {
             entries.putAll(classesIn(own));
         }
         for (Path jar : libraries.isEmpty() ? List.of(own) : libraries) {
             entries.put("lib/" + jar.getFileName(), Files.readAllBytes(jar));
         }
-        // Lambda runs none of the commands that need these, and with them the zip exceeds its upload limit.
-        entries.keySet().removeIf(name -> name.matches("scripts/(recovery|export|inspect|volumes|tags|listing)/.*|lib/autoscaling-.*"));
-        entries.keySet().removeIf(name -> name.matches("(practice|node|gameday)/.*"));
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(part))) {
             for (Map.Entry<String, byte[]> each : entries.entrySet()) {

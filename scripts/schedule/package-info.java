@@ -1,7 +1,6 @@
 //SOURCES AlarmTopic.java
 //SOURCES Alarms.java
 //SOURCES CronJobs.java
-//SOURCES DangerKind.java
 //SOURCES Dockerfile.java
 //SOURCES Job.java
 //SOURCES LambdaHandler.java
@@ -14,7 +13,6 @@
 //SOURCES ShortReport.java
 //SOURCES Stack.java
 //SOURCES Target.java
-//SOURCES TemplateText.java
 //SOURCES UnitFolder.java
 //SOURCES UnitText.java
 //SOURCES UnitWriter.java

@@ -34,6 +34,7 @@ import java.util.stream.StreamSupport;
 class StackSetTest {
     private static final Schedule HOURLY =
             new Schedule(
+                    false,
                     Duration.ofHours(1),
                     List.of("--keep-hourly", "24", "--keep-daily", "7", "--keep-weekly", "5"),
                     Optional.empty(),
