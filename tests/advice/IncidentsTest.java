@@ -99,24 +99,18 @@ class IncidentsTest {
         return List.of("recover", "--yes", "--plan", plan.report().get("plan_id").asString());
     }
 
-    /** The rule for Glacier keeps the advised team's alarm for any danger on. */
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TWO_VOLUMES_DELETED")
     void the_same_emails_arrive(Incident incident) {
-        Set<String> expected = emailsAfter(incident, Team.BARE);
-        Set<String> emails = emailsAfter(incident, Team.ADVISED);
-        assertEquals(expected.isEmpty(), emails.isEmpty(), expected.toString());
-        expected.remove("DangerAlarm");
-        emails.remove("DangerAlarm");
-        assertEquals(expected, emails);
+        assertEquals(emailsAfter(incident, Team.BARE), emailsAfter(incident, Team.ADVISED));
     }
 
     @Tag("ci")
     @Test
-    void a_lost_quorum_sends_an_email_of_its_own() {
+    void a_lost_quorum_raises_the_alarm_of_the_check() {
         assertEquals(
-                Set.of("VolumesAlarm", "MainLostAlarm"),
+                Set.of("VerifyAlarm"),
                 emailsAfter(Incident.TWO_VOLUMES_DELETED, Team.ADVISED));
     }
 
@@ -147,7 +141,7 @@ class IncidentsTest {
     void the_schedule_goes_on_after_the_drill() {
         try (Account advised = after(Incident.NONE, Team.ADVISED)) {
             Map<String, Deployment.Run> runs = advised.runJobs(".*");
-            assertEquals(7, runs.size());
+            assertEquals(6, runs.size());
             runs.forEach((job, run) -> assertEquals(Optional.empty(), run.error(), job));
         }
     }

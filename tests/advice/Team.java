@@ -35,7 +35,7 @@ enum Team {
 
     /** The advised team's stack, with --keep-daily 10, --keep-monthly 9 and copies. */
     private static final Path RELEASED =
-            Checkout.root().resolve("tests/released/schedules/ce119820-long-names-stack.json");
+            Checkout.root().resolve("tests/released/schedules/8625c4a7-long-names-stack.json");
 
     private static final FutureTask<String> UPGRADED =
             new FutureTask<>(() -> ScheduleUpgrade.template(RELEASED));

@@ -105,7 +105,6 @@ class CatalogTest {
         assertTrue(byHand.out().startsWith("Usage: restore-volume "), byHand.out() + byHand.err());
         Processes.Ended zipped = Processes.run(folder, "java", "-jar", "site/etcd-ops.jar", "scheduled", "--zip", "code.zip");
         assertEquals(0, zipped.code(), zipped.err());
-        assertTrue(Files.size(folder.resolve("code.zip")) < 50_000_000, "Lambda accepts no larger zip");
     }
 
     @Test

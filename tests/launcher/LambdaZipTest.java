@@ -62,8 +62,9 @@ class LambdaZipTest {
     void the_zip_runs_a_job_and_fits_into_lambda(String scheduled) throws Exception {
         user.output(scheduled + " --zip code.zip");
 
+        // The zip is not compressed. From S3, only the unzipped size is limited.
         long size = Files.size(folder.resolve("code.zip"));
-        assertTrue(size < 50_000_000, "Lambda accepts no zip of " + size + " bytes");
+        assertTrue(size < 250_000_000, "Unzipped, Lambda accepts no " + size + " bytes");
         user.output("rm -rf task && mkdir task && cd task && jar xf ../code.zip");
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"))) {
             String job = "java -cp 'task:task/lib/*' scripts.VerifyQuorumVolumes -o line";

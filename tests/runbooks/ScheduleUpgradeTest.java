@@ -29,9 +29,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,8 +50,10 @@ class ScheduleUpgradeTest {
     private static final String STUBS =
             """
             sudo() { "$@"; }
-            systemctl() { :; }
-            kubectl() { case $1 in get) cat "$HOME/cronjobs" ;; apply) cp "$5" "$HOME/cronjobs" ;; esac; }
+            systemctl() { echo "systemctl $*"; }
+            kubectl() {
+              case $1 in get) cat "$HOME/cronjobs" ;; apply) cp "$5" "$HOME/cronjobs" ;; *) echo "kubectl $*" ;; esac
+            }
             """;
 
     /** What generated the files in tests/released/schedules. */
@@ -60,7 +64,8 @@ class ScheduleUpgradeTest {
                 "--interval 15m --keep-last 3 --keep-within 36h --keep-set before-upgrade"
                         + " --keep-set audit --kms-key alias/etcd-copies --max-backup-age 5h"),
         V0_7("af995b8", "prod", "--interval 6h --name prod"),
-        V0_7_1("ce119820", "prod", "--interval 6h --name prod");
+        V0_7_1("ce119820", "prod", "--interval 6h --name prod"),
+        V0_8("8625c4a7", "prod", "--interval 6h --name prod");
 
         private final String commit;
         private final String prefix;
@@ -112,10 +117,12 @@ class ScheduleUpgradeTest {
         return Processes.run(Checkout.root(), shell, program, "-c", script);
     }
 
-    private void upgrade(String heading, String name) throws Exception {
+    /** Returns the output. */
+    private String upgrade(String heading, String name) throws Exception {
         Processes.Ended ended = paste("sh", heading, name, "");
         assertEquals(0, ended.code(), ended.out() + ended.err());
         assertTrue(ended.out().contains(KEEPS), ended.out());
+        return ended.out();
     }
 
     // ---- Stacks
@@ -269,8 +276,10 @@ class ScheduleUpgradeTest {
         Path file = installed().resolve(check);
         Files.writeString(file, Files.readString(file).stripTrailing() + " \\\n" + metrics + "\n");
 
-        upgrade(UNITS, release.prefix);
+        String shown = upgrade(UNITS, release.prefix);
 
+        String timer = release.prefix + "-verify-volumes.timer";
+        assertTrue(shown.contains("systemctl disable --now " + timer), shown);
         assertEquals(withMetrics(release, "/var/lib/node exporter/etcd.prom"), units(installed()));
     }
 
@@ -383,6 +392,71 @@ class ScheduleUpgradeTest {
         assertEquals(exit != 0, Files.readString(unit).contains(start));
     }
 
+    // ---- Only the checks
+
+    private static final String CHECKS =
+            " --cluster k8s.mycompany.tld --name prod --checks-only --interval 7d";
+
+    private static Harness.Ran checks(String mode) {
+        return Harness.scheduled(Map.of(), (mode + CHECKS).split(" "));
+    }
+
+    @Test
+    void a_schedule_with_only_the_checks_stays_so() throws Exception {
+        String stack = checks("--template").out();
+        assertEquals(stack, ScheduleUpgrade.template(Files.writeString(home.resolve("t"), stack)));
+
+        checks("--start --systemd " + installed());
+        Map<String, String> before = units(installed());
+        upgrade(UNITS, "prod");
+        assertEquals(before, units(installed()));
+
+        Files.writeString(cronJobs(), checks("--start --cronjob old").out());
+        upgrade(CRONJOBS, "prod");
+        assertEquals(
+                checks("--start --cronjob registry.mycompany.tld/etcd-ops:2").out(),
+                Files.readString(cronJobs()));
+    }
+
+    @Test
+    void a_change_to_only_the_checks_needs_consent_and_then_removes_the_other_units()
+            throws Exception {
+        install(Release.V0_8);
+        Map<String, String> before = units(installed());
+        String edit = edit("s/ --keep.*/ --checks-only/");
+
+        Processes.Ended ended = paste("sh", UNITS, "prod", edit);
+
+        assertEquals(20, ended.code(), ended.err());
+        assertEquals(
+                List.of("copy", "prune", "prune-copies", "snapshot", "verify-copies"),
+                ended.err()
+                        .lines()
+                        .filter(line -> line.endsWith(": dropped"))
+                        .map(line -> line.split(":")[0])
+                        .distinct()
+                        .sorted()
+                        .toList());
+        assertEquals(before, units(installed()));
+
+        assertEquals(0, paste("sh", UNITS, "prod", edit + "; compare() { :; }").code());
+        assertEquals(
+                Set.of("prod-verify-snapshots.service", "prod-verify-snapshots.timer"),
+                units(installed()).keySet());
+    }
+
+    @Test
+    void a_change_from_only_the_checks_shows_the_pruning_that_would_begin() throws Exception {
+        String before = checks("--cronjob old").out();
+        Files.writeString(cronJobs(), before);
+
+        Processes.Ended ended = paste("sh", CRONJOBS, "prod", edit("s/ --checks-only.*//"));
+
+        assertEquals(20, ended.code(), ended.err());
+        assertTrue(ended.err().contains("./jbang prune-snapshots --cluster"), ended.err());
+        assertEquals(before, Files.readString(cronJobs()));
+    }
+
     // ---- CronJobs
 
     private Path cronJobs() {
@@ -397,10 +471,14 @@ class ScheduleUpgradeTest {
         Files.writeString(cronJobs(), release.recorded("cronjobs.json"));
         String expected =
                 release.today("--cronjob registry.mycompany.tld/etcd-ops:2 --start").out();
+        List<String> calls = new ArrayList<>();
         for (String program : List.of("bash", "zsh")) {
             Processes.Ended ended = paste(program, CRONJOBS, release.prefix, "");
             assertEquals(expected, Files.readString(cronJobs()), ended.err());
+            ended.out().lines().filter(line -> line.startsWith("kubectl ")).forEach(calls::add);
         }
+        String job = release.prefix + "-verify-volumes";
+        assertEquals(List.of("kubectl delete cronjob -n etcd-ops " + job), calls);
     }
 
     @ParameterizedTest
@@ -437,11 +515,12 @@ class ScheduleUpgradeTest {
             textBlock =
                     """
                     prod  | '"prod-prune"'          | '"gone"'  | 20 | prune-snapshots --cluster
+                    prod  | '"45 * * * *"'          | '"15,45 * * * *"' | 20 | - runs-a-day 48
                     prod  | '"12","--yes"]'         | '"12"]'   | 20 | + --yes
                     wrong | ''                      | ''        | 2  | Found: prod
                     """)
     @Tag("ci")
-    void pruning_that_was_turned_off_or_a_wrong_name_stops_the_upgrade(
+    void pruning_that_was_turned_off_more_frequent_checks_or_a_wrong_name_stops_the_upgrade(
             String name, String text, String replacement, int exit, String shown) throws Exception {
         String before = Release.V0_7.recorded("cronjobs.json").replace(text, replacement);
         Files.writeString(cronJobs(), before);

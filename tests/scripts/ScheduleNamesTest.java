@@ -42,11 +42,11 @@ class ScheduleNamesTest {
 
         Harness.Ran refused = scheduled("--systemd " + units + " --cluster k8s.one" + name);
         assertEquals(20, refused.code(), refused.err());
-        assertEquals(8, files());
+        assertEquals(6, files());
 
         String line = refused.errLines().get(1).replaceFirst("^Try: \\S+ scheduled ", "");
         assertEquals(0, scheduled(line).code(), line);
-        assertEquals(16, files());
+        assertEquals(12, files());
         Path kept = units.resolve((name.isEmpty() ? "etcd-ops" : "shared") + "-prune.service");
         assertTrue(Files.readString(kept).contains("--cluster k8s.one.tld "));
     }

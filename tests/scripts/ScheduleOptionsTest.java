@@ -51,10 +51,10 @@ class ScheduleOptionsTest {
             delimiter = '|',
             textBlock =
                     """
-                    ''             | 5 *          | *:05:00          | 3600  | 3h
-                    --interval 15m | 5,20,35,50 * | *:05,20,35,50:00 | 900   | 45m
-                    --interval 6h  | 5 0,6,12,18  | 0,6,12,18:05:00  | 21600 | 18h
-                    --interval 24h | 5 0          | 0:05:00          | 86400 | 3d
+                    ''             | 5 *          | *:05:00          | 4500  | 3h
+                    --interval 15m | 5,20,35,50 * | *:05,20,35,50:00 | 1800  | 45m
+                    --interval 6h  | 5 0,6,12,18  | 0,6,12,18:05:00  | 22500 | 18h
+                    --interval 24h | 5 0          | 0:05:00          | 90000 | 3d
                     """)
     void the_schedules_and_alarms_follow_the_interval(
             String option, String cron, String calendar, int period, String maxAge)
@@ -108,7 +108,7 @@ class ScheduleOptionsTest {
     void of_30_clusters_few_prune_at_the_same_time(String pattern) {
         Map<Set<Integer>, Long> clustersByTime =
                 IntStream.range(0, 30)
-                        .mapToObj(n -> cronJobs("--cluster " + pattern.formatted(n)).get(3))
+                        .mapToObj(n -> cronJobs("--cluster " + pattern.formatted(n)).get(2))
                         .collect(Collectors.groupingBy(job -> starts(job), Collectors.counting()));
         assertTrue(Collections.max(clustersByTime.values()) <= 4, clustersByTime.toString());
     }
@@ -188,7 +188,7 @@ class ScheduleOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--fleet --interval 1h", "--dockerfile --keep-daily 3"})
+    @ValueSource(strings = {"--fleet --interval 1h", "--dockerfile --keep-daily 3", "--fleet --checks-only"})
     void an_option_that_would_have_no_effect_is_rejected(String typed) {
         Harness.Ran ran = scheduled(typed);
         assertEquals(2, ran.code());

@@ -1,7 +1,6 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
@@ -11,12 +10,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import checks.Dangers;
+
 import practice.Cloud;
 import practice.Fault;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
+import scripts.schedule.Schedule;
+
+import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
 
@@ -31,13 +35,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A new danger sends an email while another lasts, and the email's command shows it. */
+/** What a stack's alarms send, and when. */
 class ScheduledAlarmsTest {
     private static final World HEALTHY = Worlds.named("three-masters");
 
@@ -71,7 +77,9 @@ class ScheduledAlarmsTest {
     }
 
     private static Set<String> alarms(List<Inbox.Email> emails) {
-        return emails.stream().map(Inbox.Email::alarm).collect(Collectors.toSet());
+        return emails.stream()
+                .map(email -> email.alarm() + " " + email.state())
+                .collect(Collectors.toSet());
     }
 
     private Harness.Ran follow(Inbox.Email email) {
@@ -88,80 +96,133 @@ class ScheduledAlarmsTest {
         return world;
     }
 
-    @Test
-    void a_failed_check_of_the_volumes_is_not_blamed_on_the_snapshots() {
+    private void beginWithGoodRuns() {
         backUp("main", "events");
-        assertEquals(List.of(), runHourlyJobs());
-        cloud.replaceResources(without("main/c"));
+        assertEquals(List.of(), runHourlyJobs().stream().filter(Inbox.Email::isPage).toList());
+    }
 
-        stack.jobs().stream()
-                .filter(job -> job.name().startsWith("Verify"))
-                .forEach(job -> stack.run(job, cloud, cloud.clock().now()));
+    private void setExpiry(String status) {
+        Dangers.setLifecycle(
+                cloud,
+                """
+                <LifecycleConfiguration><Rule><ID>old</ID><Filter><Prefix></Prefix></Filter>
+                <Status>%s</Status><Expiration><Days>3650</Days></Expiration></Rule>
+                </LifecycleConfiguration>
+                """
+                        .formatted(status));
+    }
 
-        List<Inbox.Email> emails = stack.inbox().read();
-        assertEquals(Set.of("VolumesAlarm", "MainDegradedAlarm"), alarms(emails));
-        emails.forEach(email -> follow(email).mustEnd("degraded", 21));
+    private Deployment.Job check() {
+        return stack.jobs().stream()
+                .filter(job -> job.name().equals("VerifySnapshots"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<Inbox.Email> runCheck() {
+        stack.run(check(), cloud, cloud.clock().now());
+        return stack.inbox().read();
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "events/c, events/c main/c, MainDegradedAlarm",
-        "main/c, main/c events/c, OtherDegradedAlarm",
-        "main/c, main/c main/b, MainLostAlarm",
-        "events/b events/c, events/b events/c main/b main/c, MainLostAlarm"
-    })
-    void a_further_lost_volume_sends_an_email(String first, String then, String alarm) {
-        backUp("main", "events");
-        runHourlyJobs();
-        cloud.replaceResources(without(first));
-        runHourlyJobs();
+    @CsvSource({"main/c, 21", "events/c, 21", "main/b main/c, 20"})
+    void lost_volumes_page_with_a_command_that_shows_them(String volumes, int exit) {
+        beginWithGoodRuns();
+        cloud.replaceResources(without(volumes));
 
-        cloud.replaceResources(without(then));
+        List<Inbox.Email> emails = runCheck();
 
-        assertTrue(alarms(runHourlyJobs()).contains(alarm));
+        assertEquals(Set.of("VerifyAlarm ALARM"), alarms(emails));
+        assertEquals(exit, follow(emails.getFirst()).code());
     }
 
     @Test
-    void stopped_backups_of_events_hide_neither_those_of_main_nor_a_missing_marker() {
-        backUp("main");
-        assertTrue(alarms(runHourlyJobs()).contains("OtherBackupsStaleAlarm"));
-
-        cloud.clock().advance(Duration.ofHours(3));
-        List<Inbox.Email> emails = runHourlyJobs();
-        assertEquals(Set.of("MainBackupsStaleAlarm"), alarms(emails));
-        assertEquals(List.of("STALE_BACKUP", "STALE_BACKUP"), follow(emails.get(0)).errors());
-
-        emptyMarkerOf("events");
-        assertEquals(Set.of("OtherMarkerAlarm", "VolumesAlarm"), alarms(runHourlyJobs()));
-        emptyMarkerOf("main");
-        assertEquals(Set.of("MainMarkerAlarm"), alarms(runHourlyJobs()));
-    }
-
-    /** Without a 0, CloudWatch would keep the alarm on, and send no second email. */
-    @Test
-    void a_danger_that_comes_back_after_one_good_check_sends_another_email() {
-        backUp("main", "events");
-        runHourlyJobs();
+    void an_error_pages_and_ends_each_time_while_a_precaution_lasts() {
+        beginWithGoodRuns();
+        setExpiry("Enabled");
+        assertEquals(Set.of("PrecautionsAlarm ALARM"), alarms(runCheck()));
         for (int time = 0; time < 2; time++) {
-            cloud.replaceResources(without("main/c"));
-            assertTrue(alarms(runHourlyJobs()).contains("MainDegradedAlarm"));
+            cloud.clock().advance(Duration.ofHours(3));
+            assertEquals(Set.of("VerifyAlarm ALARM"), alarms(runHourlyJobs()));
+            backUp("main", "events");
+            assertEquals(Set.of("VerifyAlarm OK"), alarms(runHourlyJobs()));
+        }
+        setExpiry("Disabled");
+        assertEquals(Set.of("PrecautionsAlarm OK"), alarms(runCheck()));
+    }
 
-            cloud.replaceResources(HEALTHY);
-            runHourlyJobs();
-            assertFalse(stack.inbox().firing().contains("MainDegradedAlarm"));
+    @Test
+    void the_metric_of_the_dangers_counts_errors_and_precautions() {
+        runHourlyJobs();
+        setExpiry("Enabled");
+
+        Deployment.Run run = stack.run(check(), cloud, cloud.clock().now());
+
+        assertEquals(4, run.dangers(), "stale backups and an expiry, for main and events");
+        assertTrue(run.log().contains("\"RecoveryPrecautions\":2"), run.log());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ListObjectsV2", "DescribeSnapshots"})
+    void a_check_that_could_not_read_everything_pages_and_ends_no_precaution(String call) {
+        beginWithGoodRuns();
+        setExpiry("Enabled");
+        runCheck();
+
+        cloud.fault(new Fault(call, 1, 1_000, 0, 0, Fault.Kind.DENIED, Duration.ZERO));
+
+        assertEquals(Set.of("VerifyAlarm ALARM"), alarms(runCheck()));
+    }
+
+    private static List<JsonNode> alarmsOf(JsonNode template) {
+        return template.findParents("AlarmName");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--interval=1h, 4", "--to-region=eu-west-1, 7", "--checks-only, 2"})
+    void a_stack_has_few_alarms_and_each_links_to_a_section_of_the_runbook(String option, int count)
+            throws IOException {
+        JsonNode template = template(option).json();
+        assertEquals(
+                count,
+                Collections.frequency(
+                        template.findValuesAsString("Type"), "AWS::CloudWatch::Alarm"));
+        for (JsonNode alarm : alarmsOf(template)) {
+            String[] link =
+                    alarm.at("/AlarmDescription/Fn::Sub").asString().split("[(#)]");
+            assertTrue(
+                    Files.readAllLines(Checkout.root().resolve(link[1])).stream()
+                            .map(line -> line.toLowerCase(Locale.ROOT))
+                            .anyMatch(("## " + link[2].replace('-', ' '))::equals),
+                    alarm.toString());
         }
     }
 
+    /** An empty window would page, and a long one would keep a failed run after a good one. */
     @Test
-    void a_check_that_could_not_read_everything_ends_no_alarm() {
-        backUp("main", "events");
-        emptyMarkerOf("main");
-        runHourlyJobs();
-
-        cloud.fault(new Fault("ListObjectsV2", 1, 1_000, 0, 0, Fault.Kind.DENIED, Duration.ZERO));
-
-        assertTrue(alarms(runHourlyJobs()).contains("StoreUnreadAlarm"));
-        assertTrue(stack.inbox().firing().contains("MainMarkerAlarm"));
+    void the_window_of_an_alarm_has_the_latest_run_and_little_more() {
+        for (String interval : Schedule.INTERVALS.split(", ")) {
+            JsonNode resources =
+                    template("--to-region=eu-west-1", "--interval=" + interval)
+                            .json()
+                            .get("Resources");
+            for (JsonNode job : resources.findParents("ScheduleExpression")) {
+                String function = job.at("/Target/Arn/Fn::GetAtt/0").asString();
+                JsonNode alarm =
+                        resources.get(function.replace("Function", "Alarm")).get("Properties");
+                String[] cron = job.get("ScheduleExpression").asString().split(" ");
+                int hours = cron[1].equals("*") ? 24 : cron[1].split(",").length;
+                int between = 24 * 60 / hours / cron[0].split(",").length;
+                int late =
+                        job.at("/FlexibleTimeWindow/MaximumWindowInMinutes").asInt(0)
+                                + resources.get(function).at("/Properties/Timeout").asInt() / 60;
+                int window =
+                        alarm.get("Period").asInt() * alarm.get("EvaluationPeriods").asInt() / 60;
+                assertTrue(window >= between + late && window <= between + 60, alarm.toString());
+                int warmUp = alarm.at("/WarmUpConfiguration/WarmUpPeriodDurationInMinutes").asInt();
+                assertTrue(warmUp >= window && warmUp <= 2_880, alarm.toString());
+            }
+        }
     }
 
     /** Its snapshots would satisfy verify-snapshots. */
@@ -188,6 +249,7 @@ class ScheduledAlarmsTest {
     void beside_another_scheduler_a_failed_or_missed_snapshot_job_has_its_own_alarm(boolean runs) {
         Deployment.Job job = stack.jobs().get(0);
         stack.run(job, cloud, cloud.clock().now());
+        stack.inbox().read();
         cloud.clock().advance(Duration.ofHours(1));
         startLifecycleManager();
         if (runs) {
@@ -196,7 +258,7 @@ class ScheduledAlarmsTest {
         } else {
             stack.inbox().missed(job);
         }
-        assertEquals(Set.of("SnapshotAlarm"), alarms(stack.inbox().read()));
+        assertEquals(Set.of("SnapshotAlarm ALARM"), alarms(stack.inbox().read()));
     }
 
     @Test
@@ -220,21 +282,6 @@ class ScheduledAlarmsTest {
         Harness.in(cloud).paste("./jbang " + command).mustEnd("unknown", 22);
     }
 
-    private void emptyMarkerOf(String etcd) {
-        String key = Worlds.CLUSTER + "/backups/etcd/" + etcd + "/control/etcd-cluster-created";
-        cloud.put(new World.StoredObject("my-kops-state", key, "", cloud.clock().now()));
-    }
-
-    @Test
-    void a_check_that_fails_already_sends_an_email_when_it_can_no_longer_read_the_snapshots() {
-        runHourlyJobs();
-        assertTrue(stack.inbox().firing().contains("VerifyAlarm"));
-        cloud.fault(
-                new Fault("DescribeSnapshots", 1, 1_000, 0, 0, Fault.Kind.DENIED, Duration.ZERO));
-
-        assertTrue(alarms(runHourlyJobs()).contains("DangerAlarm"));
-    }
-
     @Test
     void no_email_names_a_command_that_deletes_or_is_too_long_for_cloudwatch() {
         String[] manySets =
@@ -246,9 +293,10 @@ class ScheduledAlarmsTest {
                     template(options).json().findValues("AlarmDescription").stream()
                             .map(text -> text.get("Fn::Sub").asString())
                             .toList();
-            assertTrue(texts.size() > 4, texts.toString());
+            assertTrue(texts.size() >= 4, texts.toString());
+            // A cluster's name is part of a tag key, which has at most 128 characters.
             for (String text : texts) {
-                assertTrue(text.length() < 1_024 - 253 && !text.contains("--yes"), text);
+                assertTrue(text.length() < 1_024 - 128 && !text.contains("--yes"), text);
             }
         }
     }

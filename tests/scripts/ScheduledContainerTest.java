@@ -88,7 +88,6 @@ class ScheduledContainerTest {
                 List.of(
                         "etcd-ops-snapshot done",
                         "etcd-ops-verify-snapshots fresh",
-                        "etcd-ops-verify-volumes healthy",
                         "etcd-ops-prune unchanged",
                         "etcd-ops-prove fresh"),
                 outcomes);

@@ -144,7 +144,6 @@ class ScheduledCopiesTest {
                                     ? options
                                     : RestoreFixture.with(options, "--no-wait"));
             case "verify-snapshots" -> tool.verifySnapshots(options);
-            case "verify-quorum-volumes" -> tool.verify(options);
             case "copy-snapshots" -> tool.copySnapshots(options);
             default -> tool.prune(options);
         };

@@ -90,7 +90,7 @@ class ScheduledSettingsTest {
         Harness.Ran ran = scheduled(SHELL, "--cronjob", "image");
         assertEquals("", ran.err());
         List<JsonNode> jobs = ofKind("CronJob", ran.json());
-        assertEquals(4, jobs.size());
+        assertEquals(3, jobs.size());
         for (JsonNode job : jobs) {
             assertTrue(environmentOf(job).entrySet().containsAll(SHELL.entrySet()), ran.out());
         }

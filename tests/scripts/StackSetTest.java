@@ -204,6 +204,23 @@ class StackSetTest {
         }
     }
 
+    @Test
+    void every_alarm_has_a_name_of_its_own_that_begins_with_that_of_the_stack() throws IOException {
+        JsonNode stack = JSON.readTree(longestTemplate());
+        assertEquals(
+                List.of(
+                        "prod-snapshot",
+                        "prod-verify-snapshots",
+                        "prod-prune",
+                        "prod-copy",
+                        "prod-verify-copies",
+                        "prod-prune-copies",
+                        "prod-precautions"),
+                stack.findValues("AlarmName").stream()
+                        .map(name -> text(name, inStackSet("prod"), stack.get("Conditions")))
+                        .toList());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "a@b.tld, '', own",
@@ -220,7 +237,7 @@ class StackSetTest {
                 isTrue(stack.at("/Rules/EmailOrTopic/Assertions/0/Assert"), names));
         if (!expected.equals("refused")) {
             List<JsonNode> lists = new ArrayList<>(stack.findValues("AlarmActions"));
-            lists.addAll(stack.findValues("InsufficientDataActions"));
+            lists.addAll(stack.findValues("OKActions"));
             assertEquals(
                     List.of(expected),
                     lists.stream()

@@ -4,17 +4,22 @@ import practice.VolumeFailure;
 
 import year.KopsCluster.Slot;
 
+import java.time.Duration;
 import java.util.List;
 
-/** Something that happens in a cluster's life. It begins at 02:00, and ends three weeks later. */
+/** Something that happens in a cluster's life. It begins and ends at 02:00. */
 enum Event {
-    /** A lifecycle rule moves S3 backups to Glacier after a year, which is a lasting warning. */
-    GLACIER_RULE {
+    /** A lifecycle rule will delete etcd-cluster-created in ten years, which is a precaution. */
+    EXPIRY_RULE {
         @Override
         void begin(Year year) {
-            year.setLifecycleRule(
-                    "Enabled",
-                    "<Transition><Days>365</Days><StorageClass>GLACIER</StorageClass></Transition>");
+            year.setLifecycleRule("Enabled", "<Expiration><Days>3650</Days></Expiration>");
+        }
+
+        /** Longer than any danger that follows it. */
+        @Override
+        Duration lasts() {
+            return Duration.ofDays(57);
         }
 
         @Override
@@ -78,7 +83,7 @@ enum Event {
             year.cloud.fail(
                     year.cluster.region,
                     year.cluster.volume(new Slot("main", "a")),
-                    VolumeFailure.parse("hangs,snapshot=fails,seconds=" + Year.LASTS.toSeconds()));
+                    VolumeFailure.parse("hangs,snapshot=fails,seconds=" + lasts().toSeconds()));
         }
 
         @Override
@@ -153,7 +158,7 @@ enum Event {
     /** The codes of which a check must report one, if the event endangers a recovery. */
     List<String> signs() {
         return switch (this) {
-            case GLACIER_RULE -> List.of("BACKUPS_ARCHIVED");
+            case EXPIRY_RULE -> List.of("MARKER_EXPIRES");
             case VOLUME_MISSING -> List.of("NO_VOLUME");
             case SNAPSHOTS_FAIL -> List.of("SNAPSHOT_FAILED", "VOLUME_IMPAIRED", "STALE_SET");
             case BLANK_VOLUMES -> List.of("CLUSTER_RESET");
@@ -164,7 +169,7 @@ enum Event {
 
     /** Whether a job must fail. A precaution only raises its alarm. */
     boolean endangersData() {
-        return this != GLACIER_RULE && !signs().isEmpty();
+        return this != EXPIRY_RULE && !signs().isEmpty();
     }
 
     /** Gives the new cluster what the event takes away. */
@@ -174,8 +179,12 @@ enum Event {
 
     void end(Year year) {}
 
+    Duration lasts() {
+        return Duration.ofDays(21);
+    }
+
     /** Whether alarms are right until it ends. */
     boolean isTrouble() {
-        return List.of(GLACIER_RULE, VOLUME_MISSING, SNAPSHOTS_FAIL, PAUSE).contains(this);
+        return List.of(EXPIRY_RULE, VOLUME_MISSING, SNAPSHOTS_FAIL, PAUSE).contains(this);
     }
 }

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The emails that a stack's alarms send. CloudWatch sends one only when an alarm changes its state.
@@ -20,9 +18,15 @@ import java.util.stream.Collectors;
 public final class Inbox {
     /**
      * @param alarm its logical id
+     * @param state the one that it has changed to
      * @param text the alarm's description
      */
-    public record Email(String alarm, String text) {
+    public record Email(String alarm, State state, String text) {
+        /** False for the end of an alarm, and for the first good data point of a new one. */
+        public boolean isPage() {
+            return state != State.OK;
+        }
+
         /** Released stacks name none. */
         public Optional<String> command() {
             int start = text.indexOf("./jbang ");
@@ -30,7 +34,7 @@ public final class Inbox {
         }
     }
 
-    private enum State {
+    public enum State {
         OK("OKActions"),
         ALARM("AlarmActions"),
         INSUFFICIENT_DATA("InsufficientDataActions");
@@ -81,13 +85,6 @@ public final class Inbox {
         return emails;
     }
 
-    /** The alarms that are on. */
-    public Set<String> firing() {
-        return alarms.keySet().stream()
-                .filter(id -> states.get(id) == State.ALARM)
-                .collect(Collectors.toSet());
-    }
-
     private static void add(String embeddedMetric, Map<Metric, Double> points) {
         JsonNode line;
         line = new ObjectMapper().readTree(embeddedMetric);
@@ -106,7 +103,7 @@ public final class Inbox {
         alarms.forEach((id, alarm) -> {
             State state = stateOf(alarm, states.get(id));
             if (states.put(id, state) != state && alarm.has(state.actions)) {
-                unread.add(new Email(id, alarm.get("AlarmDescription").asString()));
+                unread.add(new Email(id, state, alarm.get("AlarmDescription").asString()));
             }
         });
     }
@@ -126,6 +123,10 @@ public final class Inbox {
         return switch (alarm.get("TreatMissingData").asString()) {
             // CloudWatch goes on evaluating the last data point for an unspecified time.
             case "ignore", "notBreaching" -> before;
+            case "breaching" ->
+                    before == State.INSUFFICIENT_DATA && alarm.has("WarmUpConfiguration")
+                            ? before
+                            : State.ALARM;
             default -> State.INSUFFICIENT_DATA;
         };
     }

@@ -28,12 +28,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Runs the jobs of a stack for a simulated year. All 44,000 runs would take an hour, so the clock
+ * Runs the jobs of a stack for a simulated year. All 36,000 runs would take an hour, so the clock
  * skips quiet days, and most hours of the others. Daily jobs run on every simulated day.
  */
 final class Year {
     static final String BACKUP_REGION = "eu-west-1";
-    static final Duration LASTS = Duration.ofDays(21);
 
     /** A Thursday, so that weeks do not begin with the simulated days. */
     private static final Instant START = Instant.parse("2026-03-05T00:00:00Z");
@@ -79,6 +78,10 @@ final class Year {
     final Cloud cloud;
     final KopsCluster cluster;
     final Oracle oracle;
+
+    /** What the alarms have sent since the day of the first event. */
+    final List<Inbox.Email> sent = new ArrayList<>();
+
     boolean isPaused;
     boolean hasColleague;
 
@@ -103,6 +106,13 @@ final class Year {
     /** Returns the first breach of each of the oracle's rules. */
     static Map<Oracle.Rule, String> run(Setup setup, List<Event> events) {
         return run(setup, events, Year::live);
+    }
+
+    /** The same, and then shows the year. */
+    static Map<Oracle.Rule, String> runAndShow(
+            Setup setup, List<Event> events, Consumer<Year> look) {
+        Consumer<Year> life = Year::live;
+        return run(setup, events, life.andThen(look));
     }
 
     /** The same, but only for the days on which the events begin. */
@@ -142,13 +152,19 @@ final class Year {
             }
             oracle.checkBackups(stack);
             List<Inbox.Email> emails = stack.inbox().read();
+            if (day >= FIRST) {
+                sent.addAll(emails);
+            }
             for (Event event : ongoing) {
                 // No snapshot fails while none is taken.
                 boolean hasEffect = !(event == Event.SNAPSHOTS_FAIL && isPaused);
                 if (day == firstDayOf(event) && hasEffect && !event.signs().isEmpty()) {
                     oracle.checkFailure(event, runsOfToday);
-                    if (stack.sendsEmails()) {
-                        oracle.checkEmails(event, emails);
+                    // The check's alarm is on already while another danger lasts.
+                    boolean isOnlyDanger =
+                            ongoing.stream().noneMatch(e -> e != event && e.endangersData());
+                    if (stack.sendsEmails() && isOnlyDanger) {
+                        oracle.checkEmails(event, emails.stream().filter(Inbox.Email::isPage).toList());
                     }
                 }
             }
@@ -243,7 +259,7 @@ final class Year {
             if (day == begins) {
                 event.begin(this);
                 ongoing.add(event);
-            } else if (day == begins + LASTS.toDays()) {
+            } else if (day == begins + event.lasts().toDays()) {
                 event.end(this);
                 ongoing.remove(event);
             } else {

@@ -31,20 +31,21 @@ public final class YearAccounts {
     private static final Pattern BACKUP =
             Pattern.compile(".*/backups/etcd/([^/]+)/([^/]+Z)-\\d+/_etcd_backup.meta");
 
-    /** Counted from the event: its first day, and the day on which it ends. Others are skipped. */
-    private static final List<List<Integer>> DAYS =
-            List.of(List.of(-1, 0), List.of(-1, 0, (int) Year.LASTS.toDays()));
-
     private YearAccounts() {}
 
     public static List<Account> named(Predicate<String> isWanted) {
         return Stream.of(Event.values())
                 .parallel()
                 .flatMap(event ->
-                        DAYS.stream()
+                        daysOf(event).stream()
                                 .filter(days -> isWanted.test(nameOf(event, days)))
                                 .map(days -> after(event, days)))
                 .toList();
+    }
+
+    /** Counted from the event: its first day, and the day on which it ends. Others are skipped. */
+    private static List<List<Integer>> daysOf(Event event) {
+        return List.of(List.of(-1, 0), List.of(-1, 0, (int) event.lasts().toDays()));
     }
 
     private static String nameOf(Event event, List<Integer> days) {

@@ -29,6 +29,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A schedule that is left alone for a year keeps its backups, and raises the right alarms. */
@@ -108,8 +110,8 @@ class YearTest {
         List<List<Event>> pairs = new ArrayList<>();
         for (Event first : Event.values()) {
             for (Event second : Event.values()) {
-                // The rule changes no snapshot, so dangers() has its pairs.
-                if (first != Event.GLACIER_RULE && first.compareTo(second) < 0) {
+                // The rule changes no snapshot, so only the test of the pages has its pairs.
+                if (first != Event.EXPIRY_RULE && first.compareTo(second) < 0) {
                     pairs.add(List.of(first, second));
                 }
             }
@@ -135,32 +137,64 @@ class YearTest {
         the_schedule_survives(List.of(first, second));
     }
 
-    static List<List<Event>> dangers() {
-        List<Event> all =
-                Stream.of(Event.values()).filter(each -> !each.signs().isEmpty()).toList();
-        return all.stream()
-                .flatMap(first -> all.stream().map(second -> List.of(first, second)))
-                .filter(pair -> pair.get(0) != pair.get(1))
-                .toList();
+    /** By alarm, the states that it has sent. The one for precautions must begin first, and end last. */
+    private static Map<String, List<Inbox.State>> sentIn(List<Event> events) {
+        List<Inbox.Email> sent = new ArrayList<>();
+        assertEquals(
+                Map.of(),
+                Year.runAndShow(setup(SMALL_POLICY), events, year -> sent.addAll(year.sent)));
+        if (events.contains(Event.EXPIRY_RULE)) {
+            assertEquals("PrecautionsAlarm", sent.getFirst().alarm());
+            assertEquals("PrecautionsAlarm", sent.getLast().alarm());
+        }
+        return sent.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                Inbox.Email::alarm,
+                                TreeMap::new,
+                                Collectors.mapping(Inbox.Email::state, Collectors.toList())));
+    }
+
+    private static Map<String, List<Inbox.State>> onceEach(String alarms) {
+        Map<String, List<Inbox.State>> states = new TreeMap<>();
+        for (String alarm : alarms.split(" ")) {
+            states.put(alarm + "Alarm", List.of(Inbox.State.ALARM, Inbox.State.OK));
+        }
+        return states;
+    }
+
+    /** Each with the alarms of the check, and of the other jobs that it stops. */
+    static Stream<Arguments> dangers() {
+        return Stream.of(
+                arguments(Event.VOLUME_MISSING, "Verify"),
+                arguments(Event.SNAPSHOTS_FAIL, "Verify"),
+                arguments(Event.BLANK_VOLUMES, "Verify"),
+                arguments(Event.PAUSE, "Verify"));
     }
 
     @ParameterizedTest
     @MethodSource("dangers")
     @Tag("slow")
-    void a_danger_sends_an_email_while_another_lasts(List<Event> pair) {
-        assertEquals(Map.of(), Year.runFirstDays(setup(SMALL_POLICY), pair));
+    void a_danger_pages_once_and_sends_its_end(Event danger, String alarms) {
+        assertEquals(onceEach(alarms), sentIn(List.of(danger)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dangers")
+    @Tag("slow")
+    void a_danger_does_the_same_while_a_precaution_lasts(Event danger, String alarms) {
+        assertEquals(onceEach(alarms + " Precautions"), sentIn(List.of(Event.EXPIRY_RULE, danger)));
     }
 
     @Test
     @Tag("ci")
-    void blank_volumes_send_an_email_while_a_warning_lasts() {
-        a_danger_sends_an_email_while_another_lasts(
-                List.of(Event.GLACIER_RULE, Event.BLANK_VOLUMES));
+    void blank_volumes_page_once_while_a_precaution_lasts() {
+        a_danger_does_the_same_while_a_precaution_lasts(Event.BLANK_VOLUMES, "Verify");
     }
 
     /** Only the zip was upgraded, so the jobs have their old options and IAM policies. */
     @ParameterizedTest
-    @ValueSource(strings = {"547283c", "af995b8", "ce119820"})
+    @ValueSource(strings = {"547283c", "af995b8", "ce119820", "8625c4a7"})
     @Tag("slow")
     void a_released_stack_survives(String commit) throws IOException {
         String template = Files.readString(Path.of("tests/released", commit + "-stack.json"));
