@@ -166,10 +166,10 @@ class YearTest {
     /** Each with the alarms of the check, and of the other jobs that it stops. */
     static Stream<Arguments> dangers() {
         return Stream.of(
-                arguments(Event.VOLUME_MISSING, "Verify"),
-                arguments(Event.SNAPSHOTS_FAIL, "Verify"),
+                arguments(Event.VOLUME_MISSING, "Verify Prune VerifyCopies PruneCopies"),
+                arguments(Event.SNAPSHOTS_FAIL, "Verify Snapshot Prune VerifyCopies PruneCopies"),
                 arguments(Event.BLANK_VOLUMES, "Verify"),
-                arguments(Event.PAUSE, "Verify"));
+                arguments(Event.PAUSE, "Verify Snapshot Prune VerifyCopies PruneCopies"));
     }
 
     @ParameterizedTest
