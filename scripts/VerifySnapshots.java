@@ -1,6 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//DESCRIPTION Check that each cluster could be recovered now: its volumes, snapshots and S3
-// backups. Read-only.
+//DESCRIPTION Check that the volumes and backups could recover each cluster now. Read-only.
 //JAVA 25+
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1
 //RUNTIME_OPTIONS -XX:MaxHeapFreeRatio=45 -XX:-ShrinkHeapInSteps
@@ -90,7 +89,7 @@ import java.util.Set;
 @Command(
         name = "verify-snapshots",
         description = {
-            "Check that each cluster could be recovered now: its volumes, snapshots and S3 backups. Read-only."
+            "Check that the volumes and backups could recover each cluster now. Read-only."
         },
         exitCodeList = {
             "0:every member has a usable volume, every etcd cluster has a restorable snapshot set no older than --max-age, and nothing was found that endangers the data",

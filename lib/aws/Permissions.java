@@ -114,7 +114,7 @@ public final class Permissions {
             row("Look", t -> t.is(INSPECT) ? namesOtherTool(t) : !t.has(PROTECT), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumes",
                     "ec2:DescribeInstances"),
             row("Look", t -> t.is(VERIFY, VERIFY_SETS, PRUNE, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeVolumeStatus"),
-            row("Look", t -> t.is(VERIFY, VERIFY_SETS, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
+            row("Look", t -> t.is(VERIFY, FIX, RESTORE), t -> List.of(ANY), List.of(IN_REGION), "ec2:ListVolumesInRecycleBin",
                     "ec2:ListSnapshotsInRecycleBin"),
             row("Look", t -> t.is(PRUNE, LIST), t -> List.of(ANY), List.of(IN_REGION), "ec2:DescribeLockedSnapshots",
                     "ec2:DescribeImages"),

@@ -10,7 +10,8 @@ public final class NewEtcd {
     private NewEtcd() {}
 
     /**
-     * Whether etcd-manager may still have to form it. That takes a quorum of nodes, which attach the volumes of an added etcd cluster only after a rolling update.
+     * Whether etcd-manager may still have to form it. That takes a quorum of nodes, which attach
+     * the volumes of an added etcd cluster only after a rolling update.
      */
     public static boolean mayBeUnformed(Facts facts, EtcdCluster etcd) {
         List<Volume> volumes = etcd.volumes();
@@ -27,6 +28,7 @@ public final class NewEtcd {
         Instant later = volume.createdAt().plus(BlankSuspects.ONE_RUN);
         return volume.isAttachedSince(facts.readAt().minus(BlankSuspects.ONE_RUN))
                 || facts.snapshotsOf(volume.id()).stream()
-                        .anyMatch(s -> s.startAt().isAfter(later) && VolumeUse.showsData(s, volume));
+                        .anyMatch(
+                                s -> s.startAt().isAfter(later) && VolumeUse.showsData(s, volume));
     }
 }

@@ -26,8 +26,6 @@ import report.Foreseen;
 import report.Outcome;
 import report.Problem;
 
-import sets.ConfirmedData;
-
 import store.StateStoreReader;
 import store.StoreContents;
 
@@ -275,7 +273,7 @@ public record ClusterStateLoader(
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
         Findings.of(statuses, scope.etcds(), index.facts())
-                .forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found, cluster)));
+                .forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found)));
         report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
@@ -284,23 +282,12 @@ public record ClusterStateLoader(
         return statuses;
     }
 
-    private void add(List<Problem> findings, String cluster) {
-        findings.forEach(finding -> report.add(withCommand(finding, cluster)));
+    private void add(List<Problem> findings) {
+        findings.forEach(finding -> report.add(inThisRegion(finding)));
     }
 
-    /** A hint that ends in a command must work where it is pasted. */
-    private Problem withCommand(Problem finding, String cluster) {
-        if (finding.is(ProblemCode.MADE_ANEW) && finding.severity() == Problem.Severity.WARNING) {
-            String confirm =
-                    commands.of(
-                            List.of("snapshot-all", "--cluster", cluster),
-                            ConfirmedData.options(report.startedAt()),
-                            commands.stateStore());
-            return finding.withHint(
-                    finding.hint()
-                            + ". Only if the cluster has the data that you want: "
-                            + confirm);
-        }
+    /** A hint that ends in a command for the tags of snapshots must work where it is pasted. */
+    private Problem inThisRegion(Problem finding) {
         if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
             return finding;
         }

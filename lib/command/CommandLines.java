@@ -8,6 +8,9 @@ import output.Launcher;
 
 import picocli.CommandLine.Option;
 
+import sets.ConfirmedData;
+
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,6 +76,13 @@ public record CommandLines(AwsOptions aws, ClusterOptions options, Invocation in
     /** The command that checks the cluster again. */
     public String verify(String cluster) {
         return withStore(List.of("verify-quorum-volumes", "--cluster", cluster));
+    }
+
+    /** Ends a hint with the command by which the operator confirms the cluster's present data. */
+    public String howToConfirm(String cluster, Instant now) {
+        List<String> words = List.of("snapshot-all", "--cluster", cluster);
+        return ". Only if the cluster has the data that you want: "
+                + of(words, ConfirmedData.options(now), stateStore());
     }
 
     /** The option that names the state store, if it was typed. */

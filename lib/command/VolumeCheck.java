@@ -44,8 +44,21 @@ public record VolumeCheck(Context ops, ClusterState state) {
         for (EtcdCluster etcd : etcds) {
             report.raiseToErrors(
                     problem -> isOfUnfitMember(problem, etcd) || isOfRival(problem, etcd));
+            if (etcd.anew() == EtcdCluster.Anew.UNTOLD) {
+                report.restate(this::withConfirmation);
+            }
         }
         return etcds;
+    }
+
+    /** It is no next command, because pasting it unread would hide that the volumes are blank. */
+    private Problem withConfirmation(Problem problem) {
+        if (!problem.hint().equals(ProblemCode.MADE_ANEW.remedy())) {
+            return problem;
+        }
+        return problem.withHint(
+                problem.hint()
+                        + ops.commands().howToConfirm(state.cluster(), ops.report().startedAt()));
     }
 
     /** A member that still runs is counted, but would not start again from this data. */

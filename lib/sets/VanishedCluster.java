@@ -29,7 +29,7 @@ public record VanishedCluster(String name, List<SnapshotSet> sets) {
     public static final String MAX_AGE = "26h";
 
     /** What to do about an intended removal if there is no snapshot of ours to tag. */
-    public static final String WAIT = "wait until its last snapshot is older than --max-age";
+    private static final String WAIT = "wait until its last snapshot is older than --max-age";
 
     /**
      * @param sets by cluster
@@ -45,7 +45,7 @@ public record VanishedCluster(String name, List<SnapshotSet> sets) {
     }
 
     /** Whether the last of these snapshot sets shows that the volumes should still be here. */
-    public static boolean expectsVolumes(List<SnapshotSet> sets, Instant since) {
+    private static boolean expectsVolumes(List<SnapshotSet> sets, Instant since) {
         boolean isRemoved =
                 lastOfOurs(sets).stream()
                         .flatMap(set -> set.snapshots().stream())

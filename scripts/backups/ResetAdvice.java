@@ -22,15 +22,14 @@ record ResetAdvice(Context ops, String cluster) {
      * @param goodSets the snapshot sets from before the reset, newest first
      */
     void report(String summary, String ifLost, List<SnapshotSet> goodSets) {
-        String confirm = snapshotAll(ConfirmedData.options(ops.report().startedAt()));
+
         String hint =
                 ifLost
                         + goodSets.stream()
                                 .limit(1)
                                 .map(ResetAdvice::retention)
                                 .collect(Collectors.joining())
-                        + ". Only if the cluster has the data that you want: "
-                        + confirm;
+                        + ops.commands().howToConfirm(cluster, ops.report().startedAt());
         ops.report().add(Problem.error(ProblemCode.CLUSTER_RESET, cluster, summary, hint));
         goodSets.stream()
                 .filter(SnapshotTool::isOurs)

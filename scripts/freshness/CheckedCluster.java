@@ -12,6 +12,8 @@ import cluster.Verdict;
 import command.ClusterState;
 import command.Context;
 
+import image.ClusterIdentity;
+
 import inventory.RemovedEtcds;
 
 import sets.SnapshotSet;
@@ -47,7 +49,7 @@ public final class CheckedCluster {
     private final boolean isLost;
     private final Optional<StoreContents> store;
     private final boolean hasOnlyCopies;
-    private final boolean isUnhealthy;
+    private final List<EtcdCluster> statuses;
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
 
@@ -64,8 +66,7 @@ public final class CheckedCluster {
         snapshots = survey.snapshots(name);
         isLost = survey.lost().contains(name);
         hasOnlyCopies = survey.hasOnlyCopies(name);
-        isUnhealthy =
-                hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
+        this.statuses = statuses;
         // An etcd cluster without any volume may have been given up intentionally, except for main.
         etcds =
                 statuses.stream()
@@ -76,20 +77,15 @@ public final class CheckedCluster {
     }
 
     /**
-     * In a backup region, the snapshots of a drill's volumes must not stand in for the copies.
-     * Other tools may keep the last snapshots of a removed etcd cluster for ever.
+     * Only of the etcd clusters whose volumes were checked. Other tools may keep the last snapshots
+     * of a removed one for ever, and those of a drill's volumes must not stand in for the copies.
      */
     private List<SnapshotSet> runs(Survey survey) {
-        if (hasOnlyCopies) {
-            return List.of();
-        }
+
         return survey.runs().getOrDefault(name, List.of()).stream()
                 .map(new CurrentVolumes(etcds)::withoutReplaced)
                 .filter(Predicate.not(SnapshotTool::isOurs))
-                .filter(run ->
-                        EtcdTag.REQUIRED_ETCDS.contains(run.etcd())
-                                || hasVolumesOf(run.etcd())
-                                || run.newestStartAt().orElseThrow().isAfter(survey.since()))
+                .filter(run -> isJudged(run.etcd()))
                 .toList();
     }
 
@@ -133,9 +129,15 @@ public final class CheckedCluster {
         return index.names().contains(name);
     }
 
-    /** Whether the etcd cluster has any volume, even a mis-tagged one. */
-    boolean hasVolumesOf(String etcd) {
-        return etcd(etcd).filter(each -> !each.claims().isEmpty()).isPresent();
+    private boolean isJudged(String etcd) {
+        return statuses.stream().anyMatch(each -> each.etcd().equals(etcd));
+    }
+
+    /** Whether an etcd cluster has lost all its volumes, while others still have some. */
+    boolean hasVanished(String etcd) {
+        return hasVolumes()
+                && isJudged(etcd)
+                && etcd(etcd).filter(each -> !each.claims().isEmpty()).isEmpty();
     }
 
     /**
@@ -164,7 +166,7 @@ public final class CheckedCluster {
 
     /** Whether it has volumes, and they fail the check. */
     boolean isUnhealthy() {
-        return isUnhealthy;
+        return hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
     }
 
     /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
@@ -177,10 +179,10 @@ public final class CheckedCluster {
     Map<String, List<String>> members() {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         if (scope.etcds().isEmpty()) {
-// A backup region has no volumes that would name it.
-members.putIfAbsent("main", List.of());
-}
-etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+            // A backup region has no volumes that would name it.
+            members.put(ClusterIdentity.ETCD, List.of());
+        }
+        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());

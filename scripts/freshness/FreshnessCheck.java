@@ -14,7 +14,6 @@ import sets.SetFindings;
 import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
-import sets.VanishedCluster;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -72,8 +71,7 @@ public final class FreshnessCheck {
             String etcd = entry.getKey();
             List<String> members = entry.getValue();
             List<SnapshotSet> sets = cluster.setsOf(etcd);
-            boolean isExpected =
-                    cluster.needsSetsWithoutVolumes() || hasVanished(cluster, etcd, survey);
+            boolean isExpected = cluster.needsSetsWithoutVolumes() || cluster.hasVanished(etcd);
             if (!members.isEmpty() || isExpected) {
                 ops.report()
                         .about(
@@ -122,13 +120,6 @@ public final class FreshnessCheck {
         return result;
     }
 
-    /** Whether an etcd cluster has just lost all its volumes, while the others still have some. */
-    private boolean hasVanished(CheckedCluster cluster, String etcd, Survey survey) {
-        return cluster.hasVolumes()
-                && !cluster.hasVolumesOf(etcd)
-                && VanishedCluster.expectsVolumes(cluster.setsOf(etcd), survey.since());
-    }
-
     private void report(Freshness result, Instant since) {
         ops.report().add(others.explained(result, since));
         result.failures().forEach(ops.report()::add);
@@ -159,7 +150,7 @@ public final class FreshnessCheck {
             boolean isStale = result.stale().isPresent();
             boolean hasOnlySets =
                     cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
-            if (isStale && hasOnlySets || hasVanished(cluster, result.etcd(), survey)) {
+            if (isStale && hasOnlySets || cluster.hasVanished(result.etcd())) {
                 withoutVolumes.add(result);
             } else if ((isStale || result.isDue())
                     && areKeysUsable

@@ -103,7 +103,7 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
                 "if you removed "
                         + subject
                         + " intentionally: "
-                        + command.orElse(VanishedCluster.WAIT);
+                        + command.orElse("add --state-store, or wait for a week");
         ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
         command.ifPresent(ops.report()::next);
     }

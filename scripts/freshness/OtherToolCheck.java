@@ -13,6 +13,7 @@ import sets.SetFindings;
 import sets.SnapshotSet;
 import sets.SnapshotTool;
 
+import tags.EtcdTag;
 import tags.LiveTags;
 import tags.ProblemCode;
 
@@ -44,7 +45,12 @@ record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsDa
         boolean isSkewed = maxSkew.filter(most -> run.skew().compareTo(most) > 0).isPresent();
         boolean isReadable =
                 run.snapshots().stream()
-                        .allMatch(each -> each.tags().containsKey(LiveTags.ROLE_MASTER));
+                        .allMatch(each ->
+                                each.tags().containsKey(EtcdTag.key(run.etcd()))
+                                        && run.cluster()
+                                                .equals(
+                                                        each.tags()
+                                                                .get(LiveTags.KUBERNETES_CLUSTER)));
         return !isSkewed && (isReadable || !readsData);
     }
 

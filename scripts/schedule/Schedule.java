@@ -40,8 +40,8 @@ public record Schedule(
     private static final int MISSED_RUNS = 3;
 
     /**
-     * Another tool's failures raise no alarm of ours, so its first missing snapshot fails the check.
-     * Data Lifecycle Manager may start an hour late (its API reference, CreateRule), and the
+     * Another tool's failures raise no alarm of ours, so its first missing snapshot fails the
+     * check. Data Lifecycle Manager may start an hour late (its API reference, CreateRule), and the
      * snapshots get another hour to complete.
      */
     private static final Duration OTHER_TOOLS_DELAY = Duration.ofHours(2);

@@ -110,8 +110,7 @@ class IncidentsTest {
     @Test
     void a_lost_quorum_raises_the_alarm_of_the_check() {
         assertEquals(
-                Set.of("VerifyAlarm"),
-                emailsAfter(Incident.TWO_VOLUMES_DELETED, Team.ADVISED));
+                Set.of("VerifyAlarm"), emailsAfter(Incident.TWO_VOLUMES_DELETED, Team.ADVISED));
     }
 
     /** Returns the alarms that send them. */

@@ -124,7 +124,7 @@ class IamPolicyTest {
         return Stream.of(
                 row("verify", two, Harness::verify, "--cluster", C, "--state-store", STORE),
                 row("verify all clusters", two, Harness::verify),
-                new Row("verify snapshots", List.of(doomed, two), harness -> { }, Harness::verifySnapshots),
+                row("verify snapshots", doomed, Harness::verifySnapshots),
                 new Row("snapshot", List.of(LABELLED, Worlds.named("nodes-gone")), harness -> { }, Harness::snapshotAll,
                         "--cluster", C, "--set", "s", "--lock", "2", "--state-store", STORE),
                 // A volume without any tag but its etcd tag, and every cluster: no condition may keep it out of the set.
@@ -143,7 +143,7 @@ class IamPolicyTest {
                         Harness::copySnapshots, "--cluster", C, "--to-region", "eu-west-1", "--yes", "--lock", "2"),
                 row("copy, plan", taken, Harness::copySnapshots, "--cluster", C, "--to-region", "eu-west-1"),
                 row("verify, inspect", taken.without(TruthTable.vol("main", "c")), Harness::verify, "--cluster", C, "--inspect"),
-                new Row("verify snapshots, inspect", List.of(taken.withSnapshots(s -> s.untag("KubernetesCluster")), doomed, byOtherTool, two),
+                new Row("verify snapshots, inspect", List.of(taken.withSnapshots(s -> s.untag("KubernetesCluster")), doomed, byOtherTool),
                         harness -> { }, Harness::verifySnapshots, "--inspect"),
                 row("restore, inspect", lost, Harness::restoreVolume, "--cluster", C, "--set", "s1", "--inspect"),
                 new Row("fix", List.of(FixTagsFixture.threeCalls(), takenDuringRollback, two), harness -> { }, Harness::fixTags,

@@ -9,8 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import practice.Cloud;
+import practice.Worlds;
 
 import support.Harness;
+
+import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +56,23 @@ class OneCheckTest {
                         reads,
                         account::name);
             }
+        }
+    }
+
+    @Test
+    void a_problem_names_its_cluster_and_etcd_cluster() {
+        Account healthy = HarmlessEvent.NEIGHBOUR_ADDED.apply(Dangers.healthy());
+        Account degraded =
+                healthy.with(
+                        healthy.world().without(Worlds.volumeId(Worlds.CLUSTER, "events", "b")));
+
+        for (Check check : Check.SCHEDULED) {
+            JsonNode problem =
+                    check.run(degraded).mustEnd("degraded", 21).json().get("problems").get(0);
+
+            assertEquals("events/b", problem.get("resource").asString());
+            assertEquals(Worlds.CLUSTER, problem.get("cluster").asString());
+            assertEquals("events", problem.get("etcd").asString());
         }
     }
 

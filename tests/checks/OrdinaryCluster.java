@@ -56,9 +56,11 @@ final class OrdinaryCluster {
             for (World.Snapshot old : world.snapshots()) {
                 world = world.withoutSnapshot(old.id());
             }
-            // Each simulator would give its new snapshots the same ids.
+
             for (World.Snapshot each : cloud.snapshots()) {
-                world = world.plus(each.id(Worlds.id("snap", each.volumeId() + each.startAt())));
+                // Each simulator would give its new snapshots the same ids.
+                String name = each.volumeId() + each.startAt() + each.tags().get("etcd-ops/set");
+                world = world.plus(each.id(Worlds.id("snap", name)));
             }
             now = cloud.clock().now();
             return ran;

@@ -40,16 +40,16 @@ final class OrdinaryLife {
     }
 
     void liveFirstDays() {
-cluster.addMembers("a", "b", "c");
+        cluster.addMembers("a", "b", "c");
         checkAfter(minutes(1), "no node has booted");
         cluster.members().forEach(cluster::launch);
         checkAfter(minutes(1), "the cluster is two minutes old");
         checkAfter(minutes(40), "the first hour");
         everyDay("a new cluster");
-}
+    }
 
-void live() {
-liveFirstDays();
+    void live() {
+        liveFirstDays();
 
         goOn(Duration.ofDays(10), "ten days later");
         everyDay("an older cluster");

@@ -18,30 +18,32 @@ import java.util.List;
 class OrdinaryLifeTest {
     private final List<String> alarms = new ArrayList<>();
 
-@TempDir private Path folder;
+    @TempDir private Path folder;
 
-@Tag("ci")
-@Test
-void the_first_days_fail_no_job_and_need_no_precaution() {
-life(OrdinaryLife.Tool.OURS, true).liveFirstDays();
+    @Tag("ci")
+    @Test
+    void the_first_days_fail_no_job_and_need_no_precaution() {
+        life(OrdinaryLife.Tool.OURS, true).liveFirstDays();
 
-assertEquals("", String.join("\n", alarms));
-}
+        assertEquals("", String.join("\n", alarms));
+    }
 
-@Tag("slow")
-@ParameterizedTest
-@CsvSource({"OURS, true", "OURS, false", "DLM, true", "DLM, false"})
-void a_whole_life_fails_no_job_and_needs_no_precaution(OrdinaryLife.Tool tool, boolean hasStore) {
-life(tool, hasStore).live();
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"OURS, true", "OURS, false", "DLM, true", "DLM, false"})
+    void a_whole_life_fails_no_job_and_needs_no_precaution(
+            OrdinaryLife.Tool tool, boolean hasStore) {
+        life(tool, hasStore).live();
 
-assertEquals("", String.join("\n", alarms));
-}
+        assertEquals("", String.join("\n", alarms));
+    }
 
-private OrdinaryLife life(OrdinaryLife.Tool tool, boolean hasStore) {
-return new OrdinaryLife(tool, hasStore, account -> alarms.addAll(alarms(account, hasStore, folder)));
-}
+    private OrdinaryLife life(OrdinaryLife.Tool tool, boolean hasStore) {
+        return new OrdinaryLife(
+                tool, hasStore, account -> alarms.addAll(alarms(account, hasStore, folder)));
+    }
 
-private static List<String> alarms(Account account, boolean hasStore, Path folder) {
+    private static List<String> alarms(Account account, boolean hasStore, Path folder) {
         ScheduledCheck check = ScheduledCheck.in(account, hasStore, folder);
         Harness.Ran volumes = new Check("verify-quorum-volumes", hasStore, true).run(account);
         List<String> alarms = new ArrayList<>(check.samples("problems"));

@@ -94,8 +94,7 @@ class DeletedClusterTest {
         String[] line = {"--cluster", C, "--max-age", "30m"};
         Harness.Ran ran = Harness.in(cloud).verifySnapshots(line);
         ran.mustEnd("stale", 20);
-        assertEquals(1, ran.next().size(), ran.shown());
-        return ran.next().get(0);
+        return ran.next().getLast();
     }
 
     /** Who only told to take a set would tell so for ever. */

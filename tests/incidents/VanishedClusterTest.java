@@ -117,8 +117,8 @@ class VanishedClusterTest {
         }
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
             Harness.Ran ran = Harness.in(cloud).verifySnapshots().mustEnd("stale", 20);
-
-            assertEquals(List.of("CLUSTER_GONE"), ran.errors());
+            assertEquals(
+                    List.of("NO_VOLUME", "NO_VOLUME", "NO_VOLUME", "CLUSTER_GONE"), ran.errors());
             assertTrue(ran.next().get(0).contains("verify-quorum-volumes"), ran.shown());
         }
     }

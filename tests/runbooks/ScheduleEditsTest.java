@@ -110,10 +110,7 @@ class ScheduleEditsTest {
                     """)
     void of_a_stack(String edit, String paths) throws Exception {
         assertNames(
-                paths,
-                "stack.json",
-                Release.V0_8.today("--template").out(),
-                "jq '" + edit + "'");
+                paths, "stack.json", Release.V0_8.today("--template").out(), "jq '" + edit + "'");
     }
 
     /** The first edit was applied from a file. The second was made with kubectl edit. */

@@ -69,7 +69,7 @@ class ResetInPlaceTest {
     private static boolean isReset(World world) {
         try (Cloud cloud = start(world)) {
             Harness.Ran ran = run(cloud, "verify-snapshots" + STORE);
-            assertEquals(ran.errors().contains("CLUSTER_RESET"), ran.code() != 0, ran.shown());
+            assertEquals(ran.errors().contains("CLUSTER_RESET"), ran.code() == 20, ran.shown());
             return ran.code() == 20;
         }
     }

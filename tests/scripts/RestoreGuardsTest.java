@@ -222,8 +222,7 @@ public class RestoreGuardsTest {
                         .with("LIVE_QUORUM main").with(stillAttached("a", "b", "c")),
                 new Refused("two of three nodes run",
                         SNAPSHOTTED.withInstance(Worlds.instanceId(C, "c"), i -> i.state("stopped")))
-                        .asked("--set s1 --etcd main").with("LIVE_QUORUM main").with(stillAttached("a", "b"))
-                        .with("NOT_READY " + vol("main", "c")),
+                        .asked("--set s1 --etcd main").with("LIVE_QUORUM main").with(stillAttached("a", "b")),
                 new Refused("one member is lost and the others run", oneLost)
                         .asked("--etcd main --member c --snapshot " + snap(SNAPSHOTTED, "main", "c").id())
                         .with("LIVE_QUORUM main").besideLost("main/c").hint("--empty"),
@@ -330,16 +329,14 @@ public class RestoreGuardsTest {
                         .with("QUORUM_NOT_STARTED main").besideLost("main/b", "main/c").hint("--set"),
                 new Refused("an empty volume beside a quorum minus one",
                         oneLost.withInstance(Worlds.instanceId(C, "b"), i -> i.state("stopped")))
-                        .asked("--etcd main --member c --empty").with("QUORUM_NOT_STARTED main", "NOT_READY " + vol("main", "b"))
-                        .besideLost("main/c"),
+                        .asked("--etcd main --member c --empty").with("QUORUM_NOT_STARTED main").besideLost("main/c"),
                 new Refused("an empty volume for a member whose node runs beside one other", SNAPSHOTTED.withInstance(
                         Worlds.instanceId(C, "b"), i -> i.state("stopped"))).asked("--etcd main --member c --empty")
-                        .with("QUORUM_NOT_STARTED main").with(stillAttached("c")).with("NOT_READY " + vol("main", "b")),
+                        .with("QUORUM_NOT_STARTED main").with(stillAttached("c")),
                 new Refused("an empty volume for a single master", RestoreFixture.nodesGone(Worlds.named("single-master")))
                         .asked("--etcd main --member a --empty").with("QUORUM_NOT_STARTED main"),
                 new Refused("an empty volume beside nodes that are stopped", oneLost.withInstances(i -> i.state("stopped")))
-                        .asked("--etcd main --member c --empty").with("QUORUM_NOT_STARTED main", "NOT_READY " + vol("main", "a"),
-                                "NOT_READY " + vol("main", "b")).besideLost("main/c"),
+                        .asked("--etcd main --member c --empty").with("QUORUM_NOT_STARTED main").besideLost("main/c"),
                 new Refused("an empty volume beside volumes that other instances hold", othersHoldTheVolumes())
                         .asked("--etcd main --member c --empty").with("QUORUM_NOT_STARTED main",
                                 "FOREIGN_ATTACHMENT " + vol("main", "a"), "FOREIGN_ATTACHMENT " + vol("main", "b"))

@@ -188,7 +188,12 @@ class ScheduleOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--fleet --interval 1h", "--dockerfile --keep-daily 3", "--fleet --checks-only"})
+    @ValueSource(
+            strings = {
+                "--fleet --interval 1h",
+                "--dockerfile --keep-daily 3",
+                "--fleet --checks-only"
+            })
     void an_option_that_would_have_no_effect_is_rejected(String typed) {
         Harness.Ran ran = scheduled(typed);
         assertEquals(2, ran.code());

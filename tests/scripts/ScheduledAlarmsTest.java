@@ -3,14 +3,14 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import checks.Dangers;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import checks.Dangers;
 
 import practice.Cloud;
 import practice.Fault;
@@ -188,8 +188,7 @@ class ScheduledAlarmsTest {
                 Collections.frequency(
                         template.findValuesAsString("Type"), "AWS::CloudWatch::Alarm"));
         for (JsonNode alarm : alarmsOf(template)) {
-            String[] link =
-                    alarm.at("/AlarmDescription/Fn::Sub").asString().split("[(#)]");
+            String[] link = alarm.at("/AlarmDescription/Fn::Sub").asString().split("[(#)]");
             assertTrue(
                     Files.readAllLines(Checkout.root().resolve(link[1])).stream()
                             .map(line -> line.toLowerCase(Locale.ROOT))

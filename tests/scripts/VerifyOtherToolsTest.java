@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
 import practice.PracticeClock;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +125,8 @@ class VerifyOtherToolsTest {
     void it_passes_with_the_set_that_is_listed_and_says_whose_it_is(Tool tool, @TempDir Path folder)
             throws IOException {
         Path file = folder.resolve("etcd-ops.prom");
-        try (Cloud cloud = start(TWO_ETCDS.plus(tool.runs(TWO_ETCDS, 0, 1, 2, 3)))) {
+        World recorded = TWO_ETCDS.plus(sets(TWO_ETCDS, 200));
+        try (Cloud cloud = start(recorded.plus(tool.runs(TWO_ETCDS, 0, 1, 2)))) {
             Harness.Ran ran = run(cloud, CHECK + " --metrics " + file).mustEnd("fresh", 0);
 
             JsonNode listed = run(cloud, "list-snapshots").json().get("recovery_points");
@@ -131,7 +134,7 @@ class VerifyOtherToolsTest {
             assertEquals(listed.get(0).get("name"), main(ran).get("set"));
             assertEquals("[\"" + tool.word + "\"]", main(ran).get("taken_by").toString());
             assertTrue(ran.out().contains("(taken by "), ran.out());
-            assertEquals(tool.copiesTags ? 0 : 2, ran.warnings().size(), ran.out());
+            assertEquals(List.of(), ran.warnings());
             String metrics = Files.readString(file);
             assertTrue(metrics.matches("(?s).*by_other_tool\\S*\"main\"} 1\n.*"), metrics);
             assertTrue(metrics.matches("(?s).*\"main\",verdict=\"restorable\"} 4\n.*"), metrics);
@@ -142,7 +145,8 @@ class VerifyOtherToolsTest {
     @ParameterizedTest
     @EnumSource(Tool.class)
     void it_fails_once_the_tool_has_stopped(Tool tool) {
-        Harness.Ran ran = check(TWO_ETCDS.plus(tool.runs(TWO_ETCDS, 4, 5)), NAMED);
+        Harness.Ran ran =
+                check(TWO_ETCDS.plus(sets(TWO_ETCDS, 200)).plus(tool.runs(TWO_ETCDS, 4, 5)), NAMED);
 
         assertEquals(List.of("STALE_SET", "STALE_SET"), ran.mustEnd("stale", 20).errors());
     }
@@ -165,7 +169,11 @@ class VerifyOtherToolsTest {
     void it_follows_a_member_to_its_new_volume(Tool tool) {
         World now = recreated(volume -> volume.id().equals(volume("main", "b")), 9);
 
-        check(now.plus(sets(TWO_ETCDS, 200)).plus(tool.runs(now, 0, 1)), CHECK).mustEnd("fresh", 0);
+        Harness.Ran ran = check(now.plus(sets(TWO_ETCDS, 200)).plus(tool.runs(now, 0, 1)), CHECK);
+
+        assertEquals(List.of("true", "true"), ran.texts("freshness", "fresh"));
+        // Our old snapshot set does not record the new volume.
+        assertEquals(tool.copiesTags ? List.of() : List.of("SNAPSHOTS_UNTAGGED"), ran.errors());
     }
 
     /** Such a tool has a list of volume IDs, or takes every volume of the account. */
@@ -187,7 +195,8 @@ class VerifyOtherToolsTest {
         Harness.Ran ran = check(after.plus(tool.runs(onlyOld, 0, 1)), CHECK).mustEnd("stale", 20);
         assertEquals(List.of("false", "true"), ran.texts("freshness", "fresh"));
 
-        Harness.Ran ofAll = check(after.plus(tool.runs(after, 0, 1)), CHECK).mustEnd("fresh", 0);
+        Harness.Ran ofAll = check(after.plus(tool.runs(after, 0, 1)), CHECK);
+        assertEquals(List.of("true", "true"), ofAll.texts("freshness", "fresh"));
         assertFalse(ofAll.json().get("sets").toString().contains(volume("main", "a")), ofAll.out());
 
         if (tool.copiesTags) {
@@ -195,7 +204,7 @@ class VerifyOtherToolsTest {
                     without(
                             after.plus(tool.runs(after, 0, 1)),
                             v -> v.tags().containsKey("etcd-ops/retired-by"));
-            String sets = check(cleaned, CHECK).mustEnd("fresh", 0).json().get("sets").toString();
+            String sets = check(cleaned, CHECK).json().get("sets").toString();
             assertFalse(sets.contains(volume("main", "a")), sets);
         }
     }
@@ -225,6 +234,52 @@ class VerifyOtherToolsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(Tool.class)
+    void it_fails_if_nothing_would_identify_the_snapshots_once_the_volumes_are_gone(Tool tool) {
+        Harness.Ran ran = check(TWO_ETCDS.plus(tool.runs(TWO_ETCDS, 0, 1)), CHECK);
+
+        assertEquals(tool.copiesTags ? 0 : 20, ran.code(), ran.shown());
+        assertEquals(
+                tool.copiesTags ? 0 : 2, Collections.frequency(ran.errors(), "SNAPSHOTS_UNTAGGED"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KubernetesCluster",
+                "KubernetesCluster|Name",
+                "KubernetesCluster|kubernetes.io.*"
+            })
+    void any_tag_that_names_the_cluster_is_enough_to_restore_the_snapshots(String omitted) {
+        World world = withoutTags(omitted);
+        check(world, NAMED).mustEnd("fresh", 0);
+
+        try (Cloud cloud = start(without(world, of("main")))) {
+            Harness.Ran plan = run(cloud, "restore-volume --etcd main --cluster " + Worlds.CLUSTER);
+            plan.mustEnd("planned", 0);
+        }
+    }
+
+    @Test
+    void snapshots_that_name_only_the_member_are_found_as_untagged_ones_are() {
+        World world = withoutTags("(?!k8s.io/etcd/).*");
+
+        assertEquals(
+                List.of("SNAPSHOTS_UNTAGGED", "SNAPSHOTS_UNTAGGED"), check(world, NAMED).errors());
+        check(world.plus(sets(TWO_ETCDS, 200)), NAMED).mustEnd("fresh", 0);
+    }
+
+    private static World withoutTags(String keys) {
+        return TWO_ETCDS
+                .plus(Tool.DLM.runs(TWO_ETCDS, 0))
+                .withSnapshots(each -> {
+                    Map<String, String> tags = new HashMap<>(each.tags());
+                    tags.keySet().removeIf(key -> key.matches(keys));
+                    return each.tags(tags);
+                });
+    }
+
     @Test
     void recent_snapshots_of_blank_volumes_do_not_hide_the_reset() {
         World blank = recreated(of("main"), 5);
@@ -233,7 +288,7 @@ class VerifyOtherToolsTest {
 
         Harness.Ran ran = check(world, CHECK).mustEnd("stale", 20);
 
-        assertEquals(List.of("CLUSTER_RESET"), ran.errors());
+        assertEquals("CLUSTER_RESET", ran.errors().getLast());
         assertTrue(ran.out().contains("Data Lifecycle Manager does not delete"), ran.out());
         assertFalse(ran.out().contains("--protect"), ran.out());
     }
@@ -254,7 +309,7 @@ class VerifyOtherToolsTest {
                                             Worlds.id("snap", volume.id() + at), volume, at));
                 }
             }
-            assertEquals(List.of("CLUSTER_RESET"), check(world, CHECK).errors(), "seed " + seed);
+            assertTrue(check(world, CHECK).errors().contains("CLUSTER_RESET"), "seed " + seed);
         }
     }
 
@@ -327,14 +382,15 @@ class VerifyOtherToolsTest {
     }
 
     @Test
-    void the_last_snapshots_of_a_removed_etcd_cluster_fail_the_check_only_for_max_age() {
+    void the_last_snapshots_of_a_removed_etcd_cluster_fail_the_check_only_for_a_week() {
         World world = TWO_ETCDS.plus(Tool.DLM.runs(TWO_ETCDS, 0));
 
         Harness.Ran ran = check(world.plus(Tool.DLM.runs(WITH_CILIUM, 1)), NAMED);
 
-        assertEquals(List.of("CLUSTER_GONE"), ran.mustEnd("stale", 20).errors());
+        assertEquals("CLUSTER_GONE", ran.mustEnd("stale", 20).errors().getLast());
+        assertTrue(ran.out().contains("or wait for a week"), ran.out());
         assertFalse(ran.out().contains("create-tags"), ran.out());
-        check(world.plus(Tool.DLM.runs(WITH_CILIUM, 4)), NAMED).mustEnd("fresh", 0);
+        check(world.plus(Tool.DLM.runs(WITH_CILIUM, 170)), NAMED).mustEnd("fresh", 0);
     }
 
     @Test

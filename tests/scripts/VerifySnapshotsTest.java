@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -120,6 +121,7 @@ public class VerifySnapshotsTest {
         String fresh = "fresh 0";
         String stale = "stale 20";
         String ok = "NEWEST_SET note";
+        String noUpdate = "NO_KOPS_UPDATE warning";
         return Stream.of(
                 row("a set of ten minutes ago", THREE).set("s1", "10M").ends(fresh, ok, ok),
                 row("a pending set after one that is completed", THREE).set("s1", "1H")
@@ -147,20 +149,21 @@ public class VerifySnapshotsTest {
                 row("sets of a cluster that is gone", Worlds.fleet(2)).set("s1", "1H")
                         .later(world -> withoutSecond(world).withInstances(node -> node.tags().containsValue("k001.mycompany.tld")
                                 ? node.state("terminated") : node))
-                        .ends(stale, "CLUSTER_UNSEEN error", ok, ok, ok, ok),
+                        .ends(stale, "CLUSTER_UNSEEN error", ok, ok, ok, ok, noUpdate),
                 row("the same, and the cluster is named", Worlds.fleet(2)).set("s1", "1H").with("--cluster", "k001.mycompany.tld")
-                        .later(VerifySnapshotsTest::withoutSecond).ends(stale, "CLUSTER_UNSEEN error", ok, ok),
+                        .later(VerifySnapshotsTest::withoutSecond).ends(stale, "CLUSTER_UNSEEN error", ok, ok, noUpdate),
                 row("one of two clusters is stale", Worlds.fleet(2)).of(Worlds.fleet(1), "s1", "1H", s -> true, s -> s)
                         .ends(stale, "NO_SET error", "NO_SET error", ok, ok),
                 row("quorum is lost, and a set is there", Worlds.named("two-volumes-gone"))
-                        .of(THREE, "s1", "2H", s -> true, s -> s).ends(fresh, ok, ok),
+                        .of(THREE, "s1", "2H", s -> true, s -> s).ends("lost 20", "NO_VOLUME error", "NO_VOLUME error", ok, ok, noUpdate),
                 row("the members are too far apart", THREE).set("s1", "1H").with("--max-skew", "100ms")
                         .ends("degraded 21", ok, "SKEWED_SET error", ok, "SKEWED_SET error"),
                 row("the key cannot be used", THREE).set("s1", "1H").settings(s -> s.keyState(KEY, "PendingDeletion"))
-                        .ends(stale, "KEY_UNUSABLE error", "KEY_UNUSABLE error", "KEY_UNUSABLE error"),
+                        // Six volumes, two snapshot sets and the key itself.
+                        .ends(stale, Stream.concat(Collections.nCopies(9, "KEY_UNUSABLE error").stream(), Stream.of(noUpdate)).toArray(String[]::new)),
                 row("only another tool's snapshots", THREE.plus(Stream.of(Worlds.set("s1", THREE, NOW))
                         .map(s -> s.tags(Map.of("aws:dlm:managed", "true"))).toArray(World.Snapshot[]::new)))
-                        .ends(fresh, "SNAPSHOTS_UNTAGGED warning", "SNAPSHOTS_UNTAGGED warning", ok, ok),
+                        .ends(stale, "SNAPSHOTS_UNTAGGED error", ok, "SNAPSHOTS_UNTAGGED error", ok),
                 row("copies, whose time is not that of their data", THREE)
                         .set("s1", "1H", s -> true, s -> s.volumeId("vol-ffffffff")).ends(stale, "NO_SET error", "NO_SET error"),
                 row("the clock is two hours behind", THREE).set("s1", "-2H").ends("unknown 22", "CLOCK_BEHIND error"));

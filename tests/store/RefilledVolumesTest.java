@@ -21,18 +21,20 @@ class RefilledVolumesTest extends BackupFixture {
 
     @Test
     void without_a_state_store_the_printed_confirmation_ends_the_alarm() {
-takeSet("before", "P2D", "own", OWN);
+        takeSet("before", "P2D", "own", OWN);
         List.of("a", "b", "c").forEach(this::replaceWithBlankVolume);
         backUp("PT10M", "restored", OWN);
         Harness withoutStore = Harness.in(cloud());
         withoutStore.snapshotAll().mustEnd("degraded", 21);
 
-Harness.Ran stale = withoutStore.verifySnapshots().mustEnd("stale", 20);
-assertFalse(stale.next().toString().contains("data-confirmed"), "it needs a decision");
-String hint = stale.texts("problems", "hint").get(stale.texts("problems", "code").indexOf("MADE_ANEW"));
+        Harness.Ran stale = withoutStore.verifySnapshots().mustEnd("stale", 20);
+        assertFalse(stale.next().toString().contains("data-confirmed"), "it needs a decision");
+        String hint =
+                stale.texts("problems", "hint")
+                        .get(stale.texts("problems", "code").indexOf("MADE_ANEW"));
 
-withoutStore.paste(hint.substring(hint.indexOf("snapshot-all"))).mustEnd("done", 0);
-withoutStore.verify().mustEnd("healthy", 0);
-withoutStore.verifySnapshots().mustEnd("fresh", 0);
+        withoutStore.paste(hint.substring(hint.indexOf("snapshot-all"))).mustEnd("done", 0);
+        withoutStore.verify().mustEnd("healthy", 0);
+        withoutStore.verifySnapshots().mustEnd("fresh", 0);
     }
 }

@@ -164,7 +164,8 @@ final class Year {
                     boolean isOnlyDanger =
                             ongoing.stream().noneMatch(e -> e != event && e.endangersData());
                     if (stack.sendsEmails() && isOnlyDanger) {
-                        oracle.checkEmails(event, emails.stream().filter(Inbox.Email::isPage).toList());
+                        oracle.checkEmails(
+                                event, emails.stream().filter(Inbox.Email::isPage).toList());
                     }
                 }
             }

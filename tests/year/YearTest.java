@@ -137,7 +137,10 @@ class YearTest {
         the_schedule_survives(List.of(first, second));
     }
 
-    /** By alarm, the states that it has sent. The one for precautions must begin first, and end last. */
+    /**
+     * By alarm, the states that it has sent. The one for precautions must begin first, and end
+     * last.
+     */
     private static Map<String, List<Inbox.State>> sentIn(List<Event> events) {
         List<Inbox.Email> sent = new ArrayList<>();
         assertEquals(
