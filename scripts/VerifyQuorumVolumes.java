@@ -112,7 +112,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
     private List<EtcdCluster> check(Context ops, ClusterState state) {
         VolumeCheck volumes = new VolumeCheck(ops, state);
         List<EtcdCluster> etcds = volumes.checkVolumes();
-        volumes.checkControlFiles(etcds);
+        volumes.checkControlFiles();
 
         ClusterCheck check = new ClusterCheck(ops, state, volumes.store());
         check.describeBackups(etcds);

@@ -28,7 +28,6 @@ package scripts;
 
 import aws.Connection;
 
-import cluster.EtcdCluster;
 
 import command.ClusterOptions;
 import command.ClusterState;
@@ -43,6 +42,7 @@ import data.Workplace;
 
 import etcd.PrivateFolder;
 
+import image.ClusterIdentity;
 import image.Inspection;
 import image.SnapshotReader;
 
@@ -64,7 +64,6 @@ import scripts.freshness.CheckedCluster;
 import scripts.freshness.FreshnessCheck;
 import scripts.freshness.FreshnessReport;
 import scripts.freshness.FreshnessView;
-import scripts.freshness.StateStoreCheck;
 import scripts.freshness.Survey;
 
 import sets.VanishedCluster;
@@ -171,7 +170,7 @@ public final class VerifySnapshots extends ReportingCommand {
         String stateStore = stores.named(ops.console().env());
         view =
                 Optional.of(
-                        new FreshnessView(ops, checks.sets, checks.stores, !stateStore.isEmpty()));
+                        new FreshnessView(ops, checks.sets, checks.backups, !stateStore.isEmpty()));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
 
         Survey survey = Survey.read(ops, maxAge, stateStore);
@@ -183,7 +182,7 @@ public final class VerifySnapshots extends ReportingCommand {
         FreshnessReport report = new FreshnessReport(ops, survey, checks.sets, ofVolumes);
         Outcome outcome = report.conclude();
         if (metrics != null) {
-            report.writeMetrics(metrics, checks.stores.newestBackups(), checks.tests.failed());
+            report.writeMetrics(metrics, checks.backups.results(), checks.tests.failed());
         }
         return outcome;
     }
@@ -202,29 +201,30 @@ public final class VerifySnapshots extends ReportingCommand {
     }
 
     private void check(Context ops, Checks checks, Survey survey, String name) {
-        List<EtcdCluster> etcds = ops.report().status().of(name);
         if (survey.selected().containsKey(name)) {
-            new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles(etcds);
-        }
-        CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, etcds);
+new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles();
+}
+CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, ops.report().status().of(name));
 
-        // Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
-        List<Freshness> latest = checks.sets.check(survey, cluster);
-        if (start.isAsked()) {
-            for (Freshness each : latest) {
-                ops.report()
-                        .about(name, each.etcd(), () -> each.counts().ifPresent(checks.tests::run));
-            }
-        }
-        checks.stores.checkBackups(cluster, latest);
-        if (inspection.isAsked()) {
-            checks.stores.checkReset(checks.resets, cluster, latest);
-        }
-    }
+// Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
+for (Freshness latest : checks.sets.check(survey, cluster)) {
+ops.report().about(name, latest.etcd(), () -> check(checks, cluster, latest));
+}
+}
 
-    /** Each of these collects its results from all clusters. */
+private void check(Checks checks, CheckedCluster cluster, Freshness latest) {
+if (start.isAsked()) {
+latest.counts().ifPresent(checks.tests::run);
+}
+cluster.checkBackup(checks.backups, latest.etcd());
+if (inspection.isAsked() && latest.etcd().equals(ClusterIdentity.ETCD)) {
+checks.resets.check(latest, cluster.backups(latest.etcd()));
+}
+}
+
+/** Each of these collects its results from all clusters. */
     private record Checks(
-            FreshnessCheck sets, RestoreTests tests, StateStoreCheck stores, ResetWatch resets) {}
+            FreshnessCheck sets, RestoreTests tests, BackupCheck backups, ResetWatch resets) {}
 
     private Checks checks(Context ops) {
         Workplace workplace = workplace(ops);
@@ -236,7 +236,7 @@ public final class VerifySnapshots extends ReportingCommand {
                 new FreshnessCheck(
                         ops, maxAge, Optional.ofNullable(maxSkew), inspection, start.isAsked()),
                 new RestoreTests(ops, start, workplace),
-                new StateStoreCheck(ops, backups),
+                backups,
                 new ResetWatch(ops, backups, inspection, workplace));
     }
 

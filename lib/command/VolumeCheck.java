@@ -20,7 +20,6 @@ import tags.Reason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What both verify commands check of one cluster: its volumes, and etcd-manager's control files.
@@ -79,31 +78,27 @@ public record VolumeCheck(Context ops, ClusterState state) {
     }
 
     /** Checks whether etcd-manager will keep the data that it has. */
-    public void checkControlFiles(List<EtcdCluster> etcds) {
-        StoreContents store = store();
-        store.problems().forEach(ops.report()::add);
-        Set<String> unformed =
-                etcds.stream()
-                        .filter(this::isUnformed)
-                        .map(EtcdCluster::etcd)
-                        .collect(Collectors.toSet());
-        for (Problem problem : ControlFiles.check(store, ops.now(), unformed)) {
-            String etcd = store.covers(List.of(problem.resource())) ? problem.resource() : "";
-            ops.report().about(state.cluster(), etcd, () -> ops.report().add(problem));
-        }
-    }
+    public void checkControlFiles() {
+StoreContents contents = store();
+EtcdReport report = ops.report();
+contents.problems().forEach(report::add);
+for (BackupStore store : contents.backups()) {
+if (!isUnformed(store)) {
+List<Problem> problems = ControlFiles.check(contents, store, ops.now());
+report.about(state.cluster(), store.etcd(), () -> problems.forEach(report::add));
+}
+}
+}
 
-    /** Neither the volumes nor the backup store show that the etcd cluster has ever had data. */
-    private boolean isUnformed(EtcdCluster etcd) {
-        return state.store()
-                        .backupsOf(etcd.etcd())
-                        .filter(store -> store.marker() == BackupStore.Marker.MISSING)
-                        .filter(store -> store.backups().isEmpty() && store.waiting().isEmpty())
-                        .isPresent()
-                && NewEtcd.mayBeUnformed(state.facts(), etcd);
-    }
+/**
+* Whether nothing shows that the etcd cluster has ever had data. etcd-manager forms it only while etcd-cluster-created is missing, so nobody must be told to write that file.
+*/
+private boolean isUnformed(BackupStore store) {
+return store.marker() == BackupStore.Marker.MISSING && store.backups().isEmpty() && store.waiting().isEmpty()
+&& NewEtcd.mayBeUnformed(state.index(), state.cluster(), store.etcd());
+}
 
-    /** The outcome of a check is no better than this. */
+/** The outcome of a check is no better than this. */
     public static Outcome worst(List<EtcdCluster> etcds) {
         return etcds.stream()
                 .map(EtcdCluster::verdict)

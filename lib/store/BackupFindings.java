@@ -21,23 +21,22 @@ public final class BackupFindings {
     }
 
     /**
-     * What speaks against the store. A problem of the given severity would cost the data of restored volumes, whatever these
-     * hold.
+     * The problems of the control files. An error would cost the data of restored volumes, whatever these hold.
      */
-    public static List<Problem> dangers(BackupStore store, Severity severity) {
+    public static List<Problem> dangers(BackupStore store) {
         List<Problem> dangers = new ArrayList<>();
         String marker = store.markerUrl();
         String write = store.markerFile().writeCommand(marker);
         if (store.marker() == BackupStore.Marker.MISSING) {
-            dangers.add(new Problem(ProblemCode.MARKER_MISSING.word(), severity, store.etcd(), marker
+            dangers.add(Problem.error(ProblemCode.MARKER_MISSING, store.etcd(), marker
                     + " is missing. Without it, etcd-manager creates a new cluster and moves the data on every volume to data-trashcan",
                     write));
         } else if (store.marker() == BackupStore.Marker.EMPTY) {
-            dangers.add(new Problem(ProblemCode.MARKER_EMPTY.word(), Severity.WARNING, store.etcd(), marker
+            dangers.add(Problem.warning(ProblemCode.MARKER_EMPTY, store.etcd(), marker
                     + " is empty. etcd keeps running, but etcd-manager does not take backups, restore them or replace members", write));
         }
         for (String backup : store.waiting()) {
-            dangers.add(new Problem(ProblemCode.COMMAND_WAITING.word(), severity, store.etcd(),
+            dangers.add(Problem.error(ProblemCode.COMMAND_WAITING, store.etcd(),
                     "a command is pending in " + store.url() + "/control/ to restore backup " + backup
                             + ". It overwrites the data on the volumes and may already have started. If it is unwanted, cancel_restore"
                             + " stops etcd on every node and then deletes it",

@@ -9,49 +9,27 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** What both checks ask of a backup store: whether etcd-manager will keep the data that it has. */
 public final class ControlFiles {
     private ControlFiles() {}
 
-    /**
-     * Only archived backups, and an expiry in more than 30 days, are warnings.
-     *
-     * @param unformed the etcd clusters that have never had data. etcd-manager forms one only while
-     *     etcd-cluster-created is missing, so nobody must be told to write that file
-     */
-    public static List<Problem> check(StoreContents contents, Instant now, Set<String> unformed) {
-        List<Problem> problems = new ArrayList<>();
-        for (BackupStore store : contents.backups()) {
-            if (!isManaged(contents.spec(), store.etcd())) {
-                continue;
-            }
-            List<Problem> dangers = new ArrayList<>();
-            BackupFindings.dangers(store, Severity.ERROR)
-                    .forEach(danger -> dangers.add(danger.asError()));
-            MarkerFile.danger(store, now, Severity.ERROR).ifPresent(dangers::add);
-            if (unformed.contains(store.etcd())) {
-                dangers.removeIf(danger -> danger.is(ProblemCode.MARKER_MISSING));
-                dangers.replaceAll(ControlFiles::withoutWriteCommand);
-            } else if (store.members() == 0 && !maySpecBeDamaged(contents)) {
-                dangers.add(withoutSpec(store));
-            }
-            problems.addAll(dangers);
-            archived(store).ifPresent(problems::add);
-        }
-        return problems;
-    }
+    /** Only archived backups, and an expiry in more than 30 days, are warnings. */
+public static List<Problem> check(StoreContents contents, BackupStore store, Instant now) {
+if (!isManaged(contents.spec(), store.etcd())) {
+return List.of();
+}
+List<Problem> problems = new ArrayList<>();
+BackupFindings.dangers(store).forEach(danger -> problems.add(danger.asError()));
+MarkerFile.danger(store, now, Severity.ERROR).ifPresent(problems::add);
+if (store.members() == 0 && !maySpecBeDamaged(contents)) {
+problems.add(withoutSpec(store));
+}
+archived(store).ifPresent(problems::add);
+return problems;
+}
 
-    private static Problem withoutWriteCommand(Problem danger) {
-        if (danger.is(ProblemCode.MARKER_EMPTY)) {
-            return danger.withHint("if this etcd cluster has never had data, delete the file");
-        }
-        ProblemCode expires = ProblemCode.MARKER_EXPIRES;
-        return danger.is(expires) ? danger.withHint(expires.remedy()) : danger;
-    }
-
-    /** A damaged file is reported as unread. */
+/** A damaged file is reported as unread. */
     private static boolean maySpecBeDamaged(StoreContents contents) {
         return contents.damage().stream()
                 .anyMatch(file -> !file.resource().endsWith(BackupStore.MARKER));

@@ -97,7 +97,7 @@ public record StoreContents(
             problems.add(BackupFindings.clusterAbsent(url, cluster, Severity.ERROR));
         }
         for (BackupStore store : restored.backups()) {
-            problems.addAll(BackupFindings.dangers(store, Severity.ERROR));
+            problems.addAll(BackupFindings.dangers(store));
         }
         return problems;
     }

@@ -1,5 +1,6 @@
 package scripts.freshness;
 
+import scripts.backups.BackupCheck;
 import account.Snapshot;
 
 import cluster.Clusters;
@@ -46,33 +47,28 @@ public final class CheckedCluster {
     private final Clusters index;
     private final List<Snapshot> snapshots;
     private final List<SnapshotSet> sets;
-    private final boolean isLost;
+    
     private final Optional<StoreContents> store;
     private final boolean hasOnlyCopies;
-    private final List<EtcdCluster> statuses;
+    
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
 
     /**
-     * @param statuses of its volumes; empty if they were not checked
+     * @param etcds the status of its volumes; empty if they were not checked
      */
     public CheckedCluster(
-            Context.Scope scope, Survey survey, String name, List<EtcdCluster> statuses) {
+            Context.Scope scope, Survey survey, String name, List<EtcdCluster> etcds) {
         this.scope = scope;
         this.name = name;
         Optional<ClusterState> state = Optional.ofNullable(survey.selected().get(name));
         index = state.map(ClusterState::index).orElse(survey.index());
         store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
         snapshots = survey.snapshots(name);
-        isLost = survey.lost().contains(name);
+        
         hasOnlyCopies = survey.hasOnlyCopies(name);
-        this.statuses = statuses;
-        // An etcd cluster without any volume may have been given up intentionally, except for main.
-        etcds =
-                statuses.stream()
-                        .filter(etcd -> !etcd.claims().isEmpty() || etcd.etcd().equals("main"))
-                        .toList();
-        sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
+        this.etcds = etcds;
+sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
         removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
     }
 
@@ -85,7 +81,7 @@ public final class CheckedCluster {
         return survey.runs().getOrDefault(name, List.of()).stream()
                 .map(new CurrentVolumes(etcds)::withoutReplaced)
                 .filter(Predicate.not(SnapshotTool::isOurs))
-                .filter(run -> isJudged(run.etcd()))
+                .filter(run -> etcd(run.etcd()).isPresent())
                 .toList();
     }
 
@@ -95,15 +91,15 @@ public final class CheckedCluster {
 
     /** The region's resources, with what the state store says about this cluster. */
     Clusters index() {
-        return index;
-    }
+return index;
+}
 
-    /** The etcd clusters as their volumes show them. */
-    List<EtcdCluster> etcds() {
-        return etcds;
-    }
+    /** The etcd clusters as their volumes show them. Empty if those were not checked. */
+List<EtcdCluster> etcds() {
+return etcds;
+}
 
-    Optional<EtcdCluster> etcd(String etcd) {
+Optional<EtcdCluster> etcd(String etcd) {
         return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
     }
 
@@ -112,16 +108,17 @@ public final class CheckedCluster {
         return removed;
     }
 
-    boolean isLost() {
-        return isLost;
-    }
+    /** Without --cluster, whether it was selected although it has no volume. */
+boolean isLost() {
+return scope.cluster().isEmpty() && !etcds.isEmpty() && !hasVolumes();
+}
 
     /** Empty if no state store is named, or the cluster is long gone. */
     Optional<StoreContents> store() {
         return store;
     }
 
-    Optional<BackupStore> backups(String etcd) {
+    public Optional<BackupStore> backups(String etcd) {
         return store.flatMap(all -> all.backupsOf(etcd));
     }
 
@@ -129,60 +126,55 @@ public final class CheckedCluster {
         return index.names().contains(name);
     }
 
-    private boolean isJudged(String etcd) {
-        return statuses.stream().anyMatch(each -> each.etcd().equals(etcd));
-    }
-
     /** Whether an etcd cluster has lost all its volumes, while others still have some. */
     boolean hasVanished(String etcd) {
-        return hasVolumes()
-                && isJudged(etcd)
-                && etcd(etcd).filter(each -> !each.claims().isEmpty()).isEmpty();
-    }
+        return hasVolumes() && etcd(etcd).filter(each -> each.claims().isEmpty()).isPresent();
+}
 
-    /**
-     * Whether etcd-manager should have taken a recent backup. The nodes decide that, because one
+    /** Checks the latest S3 backup of the etcd cluster, if its backup store was asked for. */
+public void checkBackup(BackupCheck backups, String etcd) {
+// The volumes of an etcd cluster can outlast its removal from the spec, but its backups stop.
+store.filter(contents -> contents.covers(List.of(etcd)) && !index.isRemoved(name, etcd))
+.ifPresent(contents -> backups.check(contents, etcd, isBackupDue(etcd)));
+}
+
+/**
+* Whether etcd-manager should have taken a recent backup. The nodes decide that, because one
      * that cannot attach its volume takes none. Only an added etcd cluster has to wait for a
      * rolling update.
      */
-    boolean isBackupDue(String etcd) {
+    private boolean isBackupDue(String etcd) {
         Facts facts = index.facts();
-        boolean isAdded =
-                !EtcdTag.REQUIRED_ETCDS.contains(etcd)
-                        && etcd(etcd)
-                                .filter(each -> NewEtcd.mayBeUnformed(facts, each))
-                                .isPresent();
-        boolean hasBackup = backups(etcd).flatMap(BackupStore::newest).isPresent();
         Instant lately = facts.readAt().minus(FIRST_BACKUP);
-        return (!isAdded || hasBackup)
-                && facts.runningNodes(name).stream()
-                        .anyMatch(node -> !node.wasStartedAfter(lately));
-    }
+boolean awaitsRollingUpdate = !EtcdTag.REQUIRED_ETCDS.contains(etcd)
+&& backups(etcd).flatMap(BackupStore::newest).isEmpty() && NewEtcd.mayBeUnformed(index, name, etcd);
+return !awaitsRollingUpdate && facts.runningNodes(name).stream().anyMatch(node -> !node.wasStartedAfter(lately));
+}
 
-    /** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
+/** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
     boolean mayBeEmpty(String etcd) {
         return etcd(etcd).filter(each -> each.anew() == EtcdCluster.Anew.UNTOLD).isPresent();
     }
 
-    /** Whether it has volumes, and they fail the check. */
+    
     boolean isUnhealthy() {
-        return hasVolumes() && statuses.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
+        return etcds.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
     }
 
     /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
     boolean needsSetsWithoutVolumes() {
         boolean isNamed = scope.cluster().isPresent();
-        return isNamed || isLost || hasOnlyCopies && hasVolumes();
+        return isNamed || isLost() || hasOnlyCopies && hasVolumes();
     }
 
     /** By etcd cluster, main first. The list is empty if only snapshot sets remain of it. */
     Map<String, List<String>> members() {
         Map<String, List<String>> members = new TreeMap<>(QuorumJudgement.byEtcd(etcd -> etcd));
         if (scope.etcds().isEmpty()) {
-            // A backup region has no volumes that would name it.
+            // It needs a snapshot set even if no volume is left that would name it.
             members.put(ClusterIdentity.ETCD, List.of());
         }
-        etcds.forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+        etcds.stream().filter(etcd -> !etcd.claims().isEmpty()).forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());

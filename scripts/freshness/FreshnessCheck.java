@@ -137,7 +137,7 @@ public final class FreshnessCheck {
     /** The most urgent command comes first. A new snapshot set is advised after all of them. */
     private void advise(Survey survey, CheckedCluster cluster, List<Freshness> checked) {
         boolean areKeysUsable = new KeyCheck(ops, survey).check(cluster, checked);
-        if (cluster.isUnhealthy() && areKeysUsable || cluster.isLost()) {
+        if (cluster.isUnhealthy() && areKeysUsable) {
             ops.report().next(ops.commands().verify(cluster.name()));
         }
         if (cluster.isLost()) {

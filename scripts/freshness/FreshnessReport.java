@@ -67,7 +67,6 @@ public record FreshnessReport(
         if (sets.results().isEmpty() && report.failure().isEmpty()) {
             report.add(Problem.error(ProblemCode.NO_SET, "", ProblemCode.NO_SET.sentence()));
         }
-        adviseOnVolumes();
         adviseNewSet();
         adviseOnBackups();
         Outcome worst = VolumeCheck.worst(report.status().all());
@@ -99,16 +98,6 @@ public record FreshnessReport(
         Stream<SnapshotSet> skipped =
                 result.passed().stream().limit(Freshness.SHOWN).map(Freshness.Passed::set);
         return Stream.concat(result.counts().stream(), skipped);
-    }
-
-    /** verify-quorum-volumes has the steps. */
-    private void adviseOnVolumes() {
-        EtcdReport report = ops.report();
-        report.problems().stream()
-                .filter(problem -> problem.isError() && ofVolumes.contains(problem))
-                .filter(problem -> problem.is(ProblemCode.NEWEST_SET))
-                .forEach(error ->
-                        report.next(ops.commands().verify(report.subjectOf(error).cluster())));
     }
 
     private void adviseNewSet() {

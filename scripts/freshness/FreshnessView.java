@@ -10,6 +10,7 @@ import report.Row;
 import report.RowText;
 import report.Rows;
 
+import scripts.backups.BackupCheck;
 import scripts.backups.BackupView;
 
 import sets.SnapshotSet;
@@ -23,7 +24,7 @@ import java.util.List;
 
 /** Shows the results as JSON and as tables. After a failure, it shows those that were reached. */
 public record FreshnessView(
-        Context ops, FreshnessCheck sets, StateStoreCheck stores, boolean hasStore) {
+        Context ops, FreshnessCheck sets, BackupCheck s3, boolean hasStore) {
     public void fill(ObjectNode json) {
         ArrayNode list = json.putArray("freshness");
         sets.results().forEach(result -> fill(list.addObject(), result));
@@ -64,6 +65,6 @@ public record FreshnessView(
     }
 
     private BackupView backups() {
-        return new BackupView(stores.newestBackups(), ops.report().startedAt());
+        return new BackupView(s3.results(), ops.report().startedAt());
     }
 }

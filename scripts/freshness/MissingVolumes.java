@@ -43,15 +43,12 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
      * @param gone the etcd clusters of which only snapshot sets remain
      */
     void adviseOn(List<Freshness> gone) {
-        boolean hasMembers =
-                cluster.members().values().stream().anyMatch(names -> !names.isEmpty());
-        boolean hasUnselectedVolumes = !ops.scope().etcds().isEmpty() && cluster.hasVolumes();
         Optional<Snapshot> copy = Copies.newestIfCopy(cluster.snapshots());
-        boolean hasSetsOfOurs = !cluster.snapshots().isEmpty();
-        if (!hasMembers && copy.isPresent()) {
-            adviseNewCopy(copy.get());
-        } else if (hasMembers || hasUnselectedVolumes || !hasSetsOfOurs || hasNodes()) {
-            gone.forEach(this::adviseOnEtcd);
+boolean hasSetsOfOurs = !cluster.snapshots().isEmpty();
+if (copy.isPresent() && !cluster.isUnhealthy()) {
+adviseNewCopy(copy.get());
+} else if (cluster.hasVolumes() || !hasSetsOfOurs || hasNodes()) {
+gone.forEach(this::adviseOnEtcd);
         } else {
             String prune =
                     ops.commands()
@@ -83,12 +80,11 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
     private void adviseOnEtcd(Freshness gone) {
         String name = cluster.name();
         boolean isRequired = EtcdTag.REQUIRED_ETCDS.contains(gone.etcd());
-        boolean isKnownToBeRemoved = cluster.index().isRemoved(name, gone.etcd());
-        if (isRequired || cluster.store().isPresent() || isKnownToBeRemoved) {
-            String what = "no volumes remain for " + gone.etcd() + " of " + name;
+        if (isRequired || cluster.store().isPresent() || cluster.index().isRemoved(name, gone.etcd())) {
+String what = "no volumes remain for " + gone.etcd() + " of " + name;
             String hint = "run verify-quorum-volumes";
             ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
-            ops.report().next(ops.commands().verify(name));
+            
         } else {
             String options = ops.commands().awsOptions();
             adviseIfRemoved(gone.etcd(), VanishedCluster.markRemoved(gone.all(), options));

@@ -42,8 +42,6 @@ import java.util.TreeSet;
  * @param runs the same for other tools, only of selected clusters
  * @param unusableKeys the state of each KMS key with which no volume can be created
  * @param unreadKeys the error code for each key that KMS did not describe
- * @param lost without --cluster, the selected clusters that have no volume. They fail the check,
- *     however recent their last snapshot set is
  * @param since an older snapshot exceeds --max-age
  */
 public record Survey(
@@ -53,7 +51,6 @@ public record Survey(
         Map<String, List<SnapshotSet>> runs,
         Map<String, String> unusableKeys,
         Map<String, String> unreadKeys,
-        Set<String> lost,
         Instant since,
         Instant now) {
     /** Refuses a named cluster of which the region has no trace. */
@@ -67,13 +64,13 @@ public record Survey(
         Instant since = now.minus(maxAge);
 
         Set<String> names = new TreeSet<>(ops.scope().clusters(all));
-        Set<String> lost = new TreeSet<>();
+        
         if (named.isEmpty()) {
             for (VanishedCluster gone : vanished(index, sets, names, since)) {
                 ops.report().add(gone.problem(ops.commands().awsOptions()));
                 names.add(gone.name());
             }
-            names.stream().filter(name -> !index.names().contains(name)).forEach(lost::add);
+            
         }
         List<String> selected = List.copyOf(names);
         boolean expectsVolumes = named.isEmpty() || Copies.newestIfCopy(snapshots).isEmpty();
@@ -100,7 +97,7 @@ public record Survey(
         }
         KeyStates kms = new KeyStates(ops.session().connection());
         unusable.putAll(kms.unusable(keys));
-        return new Survey(states, index, sets, runs, unusable, kms.untold(), lost, since, now);
+        return new Survey(states, index, sets, runs, unusable, kms.untold(), since, now);
     }
 
     private static List<Snapshot> ours(Collection<Snapshot> all, Optional<String> cluster) {

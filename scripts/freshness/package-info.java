@@ -6,7 +6,6 @@
 //SOURCES KeyCheck.java
 //SOURCES MissingVolumes.java
 //SOURCES OtherToolCheck.java
-//SOURCES StateStoreCheck.java
 //SOURCES Survey.java
 //DEPS tools.jackson.core:jackson-databind:3.3.1
 

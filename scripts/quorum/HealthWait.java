@@ -53,7 +53,7 @@ public record HealthWait(Context ops, String stateStore, Inspection inspection) 
             if (VolumeCheck.worst(etcds) != Outcome.HEALTHY) {
                 return false;
             }
-            check.checkControlFiles(etcds);
+            check.checkControlFiles();
         }
         return !clusters.isEmpty()
                 && scratch.report().problems().stream()

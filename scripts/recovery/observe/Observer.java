@@ -183,7 +183,7 @@ public final class Observer {
         state.store().problems().forEach(findings::add);
         List<BackupStore> backups = state.store().backups();
         for (BackupStore store : backups) {
-            BackupFindings.dangers(store, Problem.Severity.ERROR).forEach(findings::add);
+            BackupFindings.dangers(store).forEach(findings::add);
         }
         nodes = new ArrayList<>(nodes);
         for (Node node : nodes) {
