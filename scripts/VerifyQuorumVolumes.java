@@ -114,7 +114,9 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
         List<EtcdCluster> etcds = volumes.checkVolumes();
         volumes.checkControlFiles();
 
-        ClusterCheck check = new ClusterCheck(ops, state, volumes.store());
+        ClusterCheck check =
+                new ClusterCheck(
+                        ops, ops.report(), state.cluster(), state.facts(), volumes.store());
         check.describeBackups(etcds);
         check.checkInitialization(etcds);
         check.checkRestoreByHand(etcds);

@@ -28,7 +28,6 @@ package scripts;
 
 import aws.Connection;
 
-
 import command.ClusterOptions;
 import command.ClusterState;
 import command.Context;
@@ -202,27 +201,28 @@ public final class VerifySnapshots extends ReportingCommand {
 
     private void check(Context ops, Checks checks, Survey survey, String name) {
         if (survey.selected().containsKey(name)) {
-new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles();
-}
-CheckedCluster cluster = new CheckedCluster(ops.scope(), survey, name, ops.report().status().of(name));
+            new VolumeCheck(ops, survey.selected().get(name)).checkControlFiles();
+        }
+        CheckedCluster cluster =
+                new CheckedCluster(ops.scope(), survey, name, ops.report().status().of(name));
 
-// Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
-for (Freshness latest : checks.sets.check(survey, cluster)) {
-ops.report().about(name, latest.etcd(), () -> check(checks, cluster, latest));
-}
-}
+        // Finds the latest restorable snapshot sets. With --inspect, it also reads their data.
+        for (Freshness latest : checks.sets.check(survey, cluster)) {
+            ops.report().about(name, latest.etcd(), () -> check(checks, cluster, latest));
+        }
+    }
 
-private void check(Checks checks, CheckedCluster cluster, Freshness latest) {
-if (start.isAsked()) {
-latest.counts().ifPresent(checks.tests::run);
-}
-cluster.checkBackup(checks.backups, latest.etcd());
-if (inspection.isAsked() && latest.etcd().equals(ClusterIdentity.ETCD)) {
-checks.resets.check(latest, cluster.backups(latest.etcd()));
-}
-}
+    private void check(Checks checks, CheckedCluster cluster, Freshness latest) {
+        if (start.isAsked()) {
+            latest.counts().ifPresent(checks.tests::run);
+        }
+        cluster.checkBackup(checks.backups, latest.etcd());
+        if (inspection.isAsked() && latest.etcd().equals(ClusterIdentity.ETCD)) {
+            checks.resets.check(latest, cluster.backups(latest.etcd()));
+        }
+    }
 
-/** Each of these collects its results from all clusters. */
+    /** Each of these collects its results from all clusters. */
     private record Checks(
             FreshnessCheck sets, RestoreTests tests, BackupCheck backups, ResetWatch resets) {}
 

@@ -1,38 +1,38 @@
 package cluster;
 
-import tags.EtcdTag;
+import account.SnapshotRecord;
 import account.Volume;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Recognises an etcd cluster that kops has just created, and that has no data to lose yet. */
+/**
+ * Recognises an etcd cluster that kops has created, and etcd-manager has not yet formed. It does
+ * that as soon as a quorum has mounted its volumes (v3.0.20260707, pkg/controller/newcluster.go).
+ */
 public final class NewEtcd {
+    /** Nodes mount the volumes of an added etcd cluster only after a rolling update. */
+    private static final Duration LONGEST_WAIT = Duration.ofDays(30);
+
     private NewEtcd() {}
 
-    /**
-     * Whether etcd-manager may still have to form it. That takes a quorum of nodes, which attach
-     * the volumes of an added etcd cluster only after a rolling update.
-     */
-    public static boolean mayBeUnformed(Clusters index, String cluster, String etcd) {
-Facts facts = index.facts();
-List<Volume> volumes = new Ledger(index, cluster, Optional.empty()).tagged(etcd);
-boolean areNew = volumes.stream().allMatch(volume -> isNew(facts, volume));
-long used = volumes.stream().filter(volume -> wasLongOnNode(facts, volume, etcd)).count();
-return areNew && !volumes.isEmpty() && used <= volumes.size() / 2;
-}
-
-private static boolean isNew(Facts facts, Volume volume) {
-        return volume.snapshot().isEmpty() && !VolumeUse.hasSettled(facts, volume.createdAt());
+    /** Whether EC2 has no sign that a quorum of its volumes had data at this time. */
+    public static boolean mayBeUnformed(Clusters index, String cluster, String etcd, Instant at) {
+        List<Volume> volumes = new Ledger(index, cluster, Optional.empty()).tagged(etcd);
+        Instant by = at.minus(BlankSuspects.ONE_RUN);
+        long used = volumes.stream().filter(volume -> hadData(index.facts(), volume, by)).count();
+        return !volumes.isEmpty() && used <= volumes.size() / 2;
     }
 
-    /** Nodes mount the volumes of main and events as they boot, so a later snapshot has data. */
-private static boolean wasLongOnNode(Facts facts, Volume volume, String etcd) {
-Instant later = volume.createdAt().plus(BlankSuspects.ONE_RUN);
-        return volume.isAttachedSince(facts.readAt().minus(BlankSuspects.ONE_RUN))
-                || EtcdTag.REQUIRED_ETCDS.contains(etcd) && facts.snapshotsOf(volume.id()).stream()
-                        .anyMatch(
-                                s -> s.startAt().isAfter(later) && VolumeUse.showsData(s, volume));
+    private static boolean hadData(Facts facts, Volume volume, Instant by) {
+        return !volume.snapshot().isEmpty()
+                || volume.createdAt().plus(LONGEST_WAIT).isBefore(by)
+                || volume.isAttachedSince(by)
+                || facts.snapshotsOf(volume.id()).stream()
+                        .anyMatch(s ->
+                                s.startAt().isBefore(by)
+                                        && SnapshotRecord.isOfVolumeOnNode(s, volume));
     }
 }

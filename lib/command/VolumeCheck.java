@@ -79,26 +79,29 @@ public record VolumeCheck(Context ops, ClusterState state) {
 
     /** Checks whether etcd-manager will keep the data that it has. */
     public void checkControlFiles() {
-StoreContents contents = store();
-EtcdReport report = ops.report();
-contents.problems().forEach(report::add);
-for (BackupStore store : contents.backups()) {
-if (!isUnformed(store)) {
-List<Problem> problems = ControlFiles.check(contents, store, ops.now());
-report.about(state.cluster(), store.etcd(), () -> problems.forEach(report::add));
-}
-}
-}
+        StoreContents contents = store();
+        EtcdReport report = ops.report();
+        contents.problems().forEach(report::add);
+        for (BackupStore store : contents.backups()) {
+            if (!isUnformed(store)) {
+                List<Problem> problems = ControlFiles.check(contents, store, ops.now());
+                report.about(state.cluster(), store.etcd(), () -> problems.forEach(report::add));
+            }
+        }
+    }
 
-/**
-* Whether nothing shows that the etcd cluster has ever had data. etcd-manager forms it only while etcd-cluster-created is missing, so nobody must be told to write that file.
-*/
-private boolean isUnformed(BackupStore store) {
-return store.marker() == BackupStore.Marker.MISSING && store.backups().isEmpty() && store.waiting().isEmpty()
-&& NewEtcd.mayBeUnformed(state.index(), state.cluster(), store.etcd());
-}
+    /**
+     * Whether nothing shows that the etcd cluster has ever had data. etcd-manager forms it only
+     * while etcd-cluster-created is missing, so nobody must be told to write that file.
+     */
+    private boolean isUnformed(BackupStore store) {
+        return store.marker() == BackupStore.Marker.MISSING
+                && store.backups().isEmpty()
+                && store.waiting().isEmpty()
+                && NewEtcd.mayBeUnformed(state.index(), state.cluster(), store.etcd(), ops.now());
+    }
 
-/** The outcome of a check is no better than this. */
+    /** The outcome of a check is no better than this. */
     public static Outcome worst(List<EtcdCluster> etcds) {
         return etcds.stream()
                 .map(EtcdCluster::verdict)

@@ -15,21 +15,21 @@ public final class ControlFiles {
     private ControlFiles() {}
 
     /** Only archived backups, and an expiry in more than 30 days, are warnings. */
-public static List<Problem> check(StoreContents contents, BackupStore store, Instant now) {
-if (!isManaged(contents.spec(), store.etcd())) {
-return List.of();
-}
-List<Problem> problems = new ArrayList<>();
-BackupFindings.dangers(store).forEach(danger -> problems.add(danger.asError()));
-MarkerFile.danger(store, now, Severity.ERROR).ifPresent(problems::add);
-if (store.members() == 0 && !maySpecBeDamaged(contents)) {
-problems.add(withoutSpec(store));
-}
-archived(store).ifPresent(problems::add);
-return problems;
-}
+    public static List<Problem> check(StoreContents contents, BackupStore store, Instant now) {
+        if (!isManaged(contents.spec(), store.etcd())) {
+            return List.of();
+        }
+        List<Problem> problems = new ArrayList<>();
+        BackupFindings.dangers(store).forEach(danger -> problems.add(danger.asError()));
+        MarkerFile.danger(store, now, Severity.ERROR).ifPresent(problems::add);
+        if (store.members() == 0 && !maySpecBeDamaged(contents)) {
+            problems.add(withoutSpec(store));
+        }
+        archived(store).ifPresent(problems::add);
+        return problems;
+    }
 
-/** A damaged file is reported as unread. */
+    /** A damaged file is reported as unread. */
     private static boolean maySpecBeDamaged(StoreContents contents) {
         return contents.damage().stream()
                 .anyMatch(file -> !file.resource().endsWith(BackupStore.MARKER));

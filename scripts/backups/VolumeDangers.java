@@ -1,12 +1,12 @@
 package scripts.backups;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
-import cluster.BlankSuspects;
+import cluster.Clusters;
 import cluster.EtcdCluster;
-import cluster.Facts;
+import cluster.NewEtcd;
+import cluster.Times;
 
 import command.Context;
 
@@ -24,24 +24,19 @@ import sets.SnapshotSet;
 
 import store.BackupStore;
 
-import tags.OwnTags;
 import tags.ProblemCode;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** Reports the dangers to the volumes of an etcd cluster whose sets look fresh. */
-public record VolumeDangers(Facts facts, Context ops) {
+public record VolumeDangers(Clusters index, Context ops) {
     /**
      * EC2 allows five pending snapshots of a volume, and counts failed ones until they are deleted
      * (EC2 API reference, ConcurrentSnapshotLimitExceeded).
      */
     private static final int NEARLY_BLOCKED = 4;
-
-    /** An added etcd cluster's volumes stay blank until a rolling update, but not for this long. */
-    private static final Duration LONGEST_BLANK = Duration.ofDays(30);
 
     /**
      * Reports that blank volumes have replaced the old ones, or that etcd-manager has created an
@@ -57,7 +52,7 @@ public record VolumeDangers(Facts facts, Context ops) {
                 sets.all().stream().filter(SnapshotSet::hasCompletedQuorum).toList();
         // Creating a cluster on blank volumes is no second reset, even after its confirmation.
         int sinceBlank = withData.size();
-        for (Replacement replacement : Replacement.find(withData, etcd.volumes(), facts)) {
+        for (Replacement replacement : Replacement.find(withData, etcd.volumes(), index.facts())) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
             if (at.isEmpty()) {
                 continue;
@@ -80,47 +75,26 @@ public record VolumeDangers(Facts facts, Context ops) {
             EtcdCluster etcd, Freshness sets, List<SnapshotSet> withData, BackupStore store) {
         Instant at = store.markerFile().createdAt();
         List<SnapshotSet> old = Replacement.before(at, withData);
+        // Whatever deleted the file may have deleted the backups too.
         boolean hadData =
-                old.stream().anyMatch(set -> wasInUse(set, at) || wasBackedUp(set, store, at));
-        if (hadData && !isRestoredSince(etcd, at) && isUnconfirmed(sets, old.getFirst(), at)) {
+                wasBackedUp(etcd, store, at)
+                        || !NewEtcd.mayBeUnformed(index, etcd.cluster(), etcd.etcd(), at);
+        if (hadData
+                && !old.isEmpty()
+                && !isRestoredSince(etcd, at)
+                && isUnconfirmed(sets, old.getFirst(), at)) {
             String what = "etcd-manager found no etcd-cluster-created file, and emptied";
             reportReset(what, etcd, old, at, "runbooks/cluster-reset.md");
         }
     }
 
     /** etcd-manager takes backups only of a cluster that it has formed. */
-    private boolean wasBackedUp(SnapshotSet set, BackupStore store, Instant createdAt) {
+    private static boolean wasBackedUp(EtcdCluster etcd, BackupStore store, Instant createdAt) {
         Instant firstVolumeAt =
-                set.parts().stream()
-                        .map(part -> facts.volume(part.sourceVolume()))
-                        .map(volume -> volume.map(Volume::createdAt).orElse(Instant.MIN))
-                        .min(Instant::compareTo)
-                        .orElseThrow();
+                Times.earliest(etcd.volumes(), Volume::createdAt).orElse(Instant.MIN);
         return store.periodic().stream()
                 .flatMap(name -> BackupStore.time(name).stream())
                 .anyMatch(at -> at.isAfter(firstVolumeAt) && at.isBefore(createdAt));
-    }
-
-    /**
-     * Whatever deleted the file may have deleted the backups too. etcd-manager forms a cluster as
-     * soon as a quorum has mounted its volumes (v3.0.20260707, pkg/controller/newcluster.go).
-     */
-    private boolean wasInUse(SnapshotSet set, Instant createdAt) {
-        Instant by = createdAt.minus(BlankSuspects.ONE_RUN);
-        return set.snapshots().stream().filter(each -> wasOnNode(each, by)).count() >= set.quorum();
-    }
-
-    /** Only our own snapshots record whether a node had the volume. */
-    private boolean wasOnNode(Snapshot snapshot, Instant by) {
-        if (snapshot.tags().containsKey(OwnTags.AT_REST)) {
-            return false;
-        }
-        Optional<Volume> volume = facts.volume(snapshot.source());
-        return SnapshotRecord.isOwn(snapshot) && snapshot.startAt().isBefore(by)
-                || volume.flatMap(Volume::attachedAt).filter(by::isAfter).isPresent()
-                || volume.map(Volume::createdAt)
-                        .filter(by.minus(LONGEST_BLANK)::isAfter)
-                        .isPresent();
     }
 
     /** Whether a quorum has since been restored, and not from snapshots of the empty cluster. */
@@ -129,7 +103,8 @@ public record VolumeDangers(Facts facts, Context ops) {
                 etcd.volumes().stream()
                         .filter(volume -> !volume.snapshot().isEmpty())
                         .filter(volume -> volume.createdAt().isAfter(at))
-                        .filter(volume -> facts.beganWith(volume).filter(at::isBefore).isEmpty())
+                        .filter(volume ->
+                                index.facts().beganWith(volume).filter(at::isBefore).isEmpty())
                         .count();
         return restored >= etcd.quorum();
     }

@@ -1,6 +1,5 @@
 package scripts.freshness;
 
-import scripts.backups.BackupCheck;
 import account.Snapshot;
 
 import cluster.Clusters;
@@ -16,6 +15,8 @@ import command.Context;
 import image.ClusterIdentity;
 
 import inventory.RemovedEtcds;
+
+import scripts.backups.BackupCheck;
 
 import sets.SnapshotSet;
 import sets.SnapshotSets;
@@ -47,10 +48,10 @@ public final class CheckedCluster {
     private final Clusters index;
     private final List<Snapshot> snapshots;
     private final List<SnapshotSet> sets;
-    
+
     private final Optional<StoreContents> store;
     private final boolean hasOnlyCopies;
-    
+
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
 
@@ -65,10 +66,10 @@ public final class CheckedCluster {
         index = state.map(ClusterState::index).orElse(survey.index());
         store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
         snapshots = survey.snapshots(name);
-        
+
         hasOnlyCopies = survey.hasOnlyCopies(name);
         this.etcds = etcds;
-sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
+        sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
         removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
     }
 
@@ -91,15 +92,15 @@ sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(sur
 
     /** The region's resources, with what the state store says about this cluster. */
     Clusters index() {
-return index;
-}
+        return index;
+    }
 
     /** The etcd clusters as their volumes show them. Empty if those were not checked. */
-List<EtcdCluster> etcds() {
-return etcds;
-}
+    List<EtcdCluster> etcds() {
+        return etcds;
+    }
 
-Optional<EtcdCluster> etcd(String etcd) {
+    Optional<EtcdCluster> etcd(String etcd) {
         return etcds.stream().filter(each -> each.etcd().equals(etcd)).findFirst();
     }
 
@@ -109,9 +110,9 @@ Optional<EtcdCluster> etcd(String etcd) {
     }
 
     /** Without --cluster, whether it was selected although it has no volume. */
-boolean isLost() {
-return scope.cluster().isEmpty() && !etcds.isEmpty() && !hasVolumes();
-}
+    boolean isLost() {
+        return scope.cluster().isEmpty() && !etcds.isEmpty() && !hasVolumes();
+    }
 
     /** Empty if no state store is named, or the cluster is long gone. */
     Optional<StoreContents> store() {
@@ -129,42 +130,42 @@ return scope.cluster().isEmpty() && !etcds.isEmpty() && !hasVolumes();
     /** Whether an etcd cluster has lost all its volumes, while others still have some. */
     boolean hasVanished(String etcd) {
         return hasVolumes() && etcd(etcd).filter(each -> each.claims().isEmpty()).isPresent();
-}
+    }
 
     /** Checks the latest S3 backup of the etcd cluster, if its backup store was asked for. */
-public void checkBackup(BackupCheck backups, String etcd) {
-// The volumes of an etcd cluster can outlast its removal from the spec, but its backups stop.
-store.filter(contents -> contents.covers(List.of(etcd)) && !index.isRemoved(name, etcd))
-.ifPresent(contents -> backups.check(contents, etcd, isBackupDue(etcd)));
-}
+    public void checkBackup(BackupCheck backups, String etcd) {
+        // The volumes of an etcd cluster can outlast its removal from the spec, but its backups
+        // stop.
+        store.filter(contents -> contents.covers(List.of(etcd)) && !index.isRemoved(name, etcd))
+                .ifPresent(contents -> backups.check(contents, etcd, isBackupDue(etcd)));
+    }
 
-/**
-* Whether etcd-manager should have taken a recent backup. The nodes decide that, because one
+    /**
+     * Whether etcd-manager should have taken a recent backup. The nodes decide that, because one
      * that cannot attach its volume takes none. Only an added etcd cluster has to wait for a
      * rolling update.
      */
     private boolean isBackupDue(String etcd) {
         Facts facts = index.facts();
         Instant lately = facts.readAt().minus(FIRST_BACKUP);
-boolean awaitsRollingUpdate = !EtcdTag.REQUIRED_ETCDS.contains(etcd)
-&& backups(etcd).flatMap(BackupStore::newest).isEmpty() && NewEtcd.mayBeUnformed(index, name, etcd);
-return !awaitsRollingUpdate && facts.runningNodes(name).stream().anyMatch(node -> !node.wasStartedAfter(lately));
-}
-
-/** Whether its volumes were created empty, and no S3 backup shows that they were filled. */
-    boolean mayBeEmpty(String etcd) {
-        return etcd(etcd).filter(each -> each.anew() == EtcdCluster.Anew.UNTOLD).isPresent();
+        boolean awaitsRollingUpdate =
+                !EtcdTag.REQUIRED_ETCDS.contains(etcd)
+                        && backups(etcd).flatMap(BackupStore::newest).isEmpty()
+                        && NewEtcd.mayBeUnformed(index, name, etcd, facts.readAt());
+        return !awaitsRollingUpdate
+                && facts.runningNodes(name).stream()
+                        .anyMatch(node -> !node.wasStartedAfter(lately));
     }
 
-    
     boolean isUnhealthy() {
         return etcds.stream().anyMatch(e -> e.verdict() != Verdict.HEALTHY);
     }
 
-    /** Whether an etcd cluster needs a recent snapshot set even if no volume shows its members. */
-    boolean needsSetsWithoutVolumes() {
-        boolean isNamed = scope.cluster().isPresent();
-        return isNamed || isLost() || hasOnlyCopies && hasVolumes();
+    /** Whether an etcd cluster needs a recent snapshot set, even if no volume shows its members. */
+    boolean needsSets(String etcd) {
+        return etcd(etcd).isPresent()
+                || scope.cluster().isPresent()
+                || hasOnlyCopies && hasVolumes();
     }
 
     /** By etcd cluster, main first. The list is empty if only snapshot sets remain of it. */
@@ -174,7 +175,9 @@ return !awaitsRollingUpdate && facts.runningNodes(name).stream().anyMatch(node -
             // It needs a snapshot set even if no volume is left that would name it.
             members.put(ClusterIdentity.ETCD, List.of());
         }
-        etcds.stream().filter(etcd -> !etcd.claims().isEmpty()).forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
+        etcds.stream()
+                .filter(etcd -> !etcd.claims().isEmpty())
+                .forEach(etcd -> members.put(etcd.etcd(), etcd.membersExpected()));
         for (SnapshotSet set : sets) {
             if (scope.etcds().isEmpty() || scope.etcds().contains(set.etcd())) {
                 members.putIfAbsent(set.etcd(), List.of());

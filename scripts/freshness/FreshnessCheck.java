@@ -71,8 +71,7 @@ public final class FreshnessCheck {
             String etcd = entry.getKey();
             List<String> members = entry.getValue();
             List<SnapshotSet> sets = cluster.setsOf(etcd);
-            boolean isExpected = cluster.needsSetsWithoutVolumes() || cluster.hasVanished(etcd);
-            if (!members.isEmpty() || isExpected) {
+            if (cluster.needsSets(etcd)) {
                 ops.report()
                         .about(
                                 cluster.name(),
@@ -152,9 +151,7 @@ public final class FreshnessCheck {
                     cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
             if (isStale && hasOnlySets || cluster.hasVanished(result.etcd())) {
                 withoutVolumes.add(result);
-            } else if ((isStale || result.isDue())
-                    && areKeysUsable
-                    && mayGetRestorableSet(cluster, result.etcd())) {
+            } else if ((isStale || result.isDue()) && !cluster.isUnhealthy()) {
                 needNewSet.add(cluster.name());
             }
         }
@@ -168,16 +165,11 @@ public final class FreshnessCheck {
     }
 
     private void checkDangers(CheckedCluster cluster, Freshness sets) {
-        VolumeDangers dangers = new VolumeDangers(cluster.index().facts(), ops);
+        VolumeDangers dangers = new VolumeDangers(cluster.index(), ops);
         for (EtcdCluster etcd : cluster.etcd(sets.etcd()).stream().toList()) {
             dangers.checkFailedSnapshots(
                     etcd, cluster.index().records(etcd.cluster(), etcd.etcd()));
             dangers.checkForReset(etcd, sets, cluster.backups(etcd.etcd()));
         }
-    }
-
-    /** Of volumes that may be empty, only if snapshot-all finds an S3 backup taken from them. */
-    private static boolean mayGetRestorableSet(CheckedCluster cluster, String etcd) {
-        return !cluster.mayBeEmpty(etcd) || cluster.store().isPresent();
     }
 }

@@ -23,8 +23,7 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /** Shows the results as JSON and as tables. After a failure, it shows those that were reached. */
-public record FreshnessView(
-        Context ops, FreshnessCheck sets, BackupCheck s3, boolean hasStore) {
+public record FreshnessView(Context ops, FreshnessCheck sets, BackupCheck s3, boolean hasStore) {
     public void fill(ObjectNode json) {
         ArrayNode list = json.putArray("freshness");
         sets.results().forEach(result -> fill(list.addObject(), result));

@@ -44,11 +44,11 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
      */
     void adviseOn(List<Freshness> gone) {
         Optional<Snapshot> copy = Copies.newestIfCopy(cluster.snapshots());
-boolean hasSetsOfOurs = !cluster.snapshots().isEmpty();
-if (copy.isPresent() && !cluster.isUnhealthy()) {
-adviseNewCopy(copy.get());
-} else if (cluster.hasVolumes() || !hasSetsOfOurs || hasNodes()) {
-gone.forEach(this::adviseOnEtcd);
+        boolean hasSetsOfOurs = !cluster.snapshots().isEmpty();
+        if (copy.isPresent() && !cluster.isUnhealthy()) {
+            adviseNewCopy(copy.get());
+        } else if (cluster.hasVolumes() || !hasSetsOfOurs || hasNodes()) {
+            gone.forEach(this::adviseOnEtcd);
         } else {
             String prune =
                     ops.commands()
@@ -80,11 +80,13 @@ gone.forEach(this::adviseOnEtcd);
     private void adviseOnEtcd(Freshness gone) {
         String name = cluster.name();
         boolean isRequired = EtcdTag.REQUIRED_ETCDS.contains(gone.etcd());
-        if (isRequired || cluster.store().isPresent() || cluster.index().isRemoved(name, gone.etcd())) {
-String what = "no volumes remain for " + gone.etcd() + " of " + name;
+        if (isRequired
+                || cluster.store().isPresent()
+                || cluster.index().isRemoved(name, gone.etcd())) {
+            String what = "no volumes remain for " + gone.etcd() + " of " + name;
             String hint = "run verify-quorum-volumes";
             ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
-            
+
         } else {
             String options = ops.commands().awsOptions();
             adviseIfRemoved(gone.etcd(), VanishedCluster.markRemoved(gone.all(), options));

@@ -64,13 +64,12 @@ public record Survey(
         Instant since = now.minus(maxAge);
 
         Set<String> names = new TreeSet<>(ops.scope().clusters(all));
-        
+
         if (named.isEmpty()) {
             for (VanishedCluster gone : vanished(index, sets, names, since)) {
                 ops.report().add(gone.problem(ops.commands().awsOptions()));
                 names.add(gone.name());
             }
-            
         }
         List<String> selected = List.copyOf(names);
         boolean expectsVolumes = named.isEmpty() || Copies.newestIfCopy(snapshots).isEmpty();

@@ -8,7 +8,6 @@ import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
 
-import command.ClusterState;
 import command.Context;
 import command.RecycleBinCheck;
 
@@ -43,22 +42,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What verify-quorum-volumes says about one cluster, once its volumes are checked. */
-public final class ClusterCheck {
-    private final Context ops;
-    private final EtcdReport report;
-
-    private final String cluster;
-    private final Facts facts;
-    private final StoreContents store;
-
-    public ClusterCheck(Context ops, ClusterState state, StoreContents store) {
-        this.ops = ops;
-        this.store = store;
-        report = ops.report();
-        cluster = state.cluster();
-        facts = state.facts();
-    }
-
+public record ClusterCheck(
+        Context ops, EtcdReport report, String cluster, Facts facts, StoreContents store) {
     /** Says which S3 backups there are. */
     public void describeBackups(List<EtcdCluster> etcds) {
         Map<String, EtcdCluster> byName =
