@@ -82,8 +82,9 @@ public final class SetMetrics {
         return String.join("\n", metrics.lines);
     }
 
-    private void gauge(String name, String help, Function<Freshness, Object> value) {
-        gauge(name, help, all, this::labels, value);
+    private void gauge(String name, String help, Function<Freshness, Number> value) {
+        head(name, help);
+        all.forEach(of -> sample(name, labels(of), value.apply(of)));
     }
 
     private void ofBackups(List<NewestBackup> backups) {

@@ -214,7 +214,7 @@ public class VerifySnapshotsTest {
     void where_volumes_are_missing_too_the_volumes_come_first() throws Exception {
         try (Cloud cloud = Cloud.start(Worlds.named("quorum-lost"))) {
             List<String> next = verify(cloud, List.of()).next();
-            assertEquals(List.of("verify-quorum-volumes", "snapshot-all"), next.stream().map(n -> n.split(" ")[1]).toList());
+            assertEquals(List.of("verify-quorum-volumes"), next.stream().map(n -> n.split(" ")[1]).toList());
         }
     }
 

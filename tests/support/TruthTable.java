@@ -241,7 +241,7 @@ public final class TruthTable {
                 v -> v.attachedTo(Worlds.id("i", "rescue")))).main(DEGRADED).events(HEALTHY).exits(21)
                 .says("c out: FOREIGN_ATTACHMENT").unchangedByFixTags();
         row("two volumes are attached to a stopped node", three.withInstance(Worlds.instanceId(C, "c"), i -> i.state("stopped")))
-                .unchangedByFixTags();
+                .main(HEALTHY).events(HEALTHY).exits(0).says().unchangedByFixTags();
     }
 
     private void duplicates() {
