@@ -156,6 +156,9 @@ public record ClusterStateLoader(
         Supplier<Map<String, String>> unusable = Connection.beside(() -> keys.unusable(used));
         Map<String, String> troubles = new HashMap<>();
         Facts known = withNamedFailures(index, clusters);
+        if (used.isEmpty()) {
+            return known; // A region with only copies has no volume to ask about.
+        }
         try {
             for (ClusterSearch.Impairment impaired : session.search().impaired()) {
                 known = known.withSign(impaired.volume(), impaired.sign());
