@@ -501,7 +501,7 @@ public final class Ledger {
         return false;
     }
 
-    private boolean holds(Optional<String> node, String etcd) {
+    boolean holds(Optional<String> node, String etcd) {
         return tagged(etcd).stream().anyMatch(volume -> volume.attachedTo().equals(node));
     }
 

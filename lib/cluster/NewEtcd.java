@@ -3,6 +3,8 @@ package cluster;
 import account.SnapshotRecord;
 import account.Volume;
 
+import tags.EtcdTag;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.Optional;
  */
 public final class NewEtcd {
     /** Nodes mount the volumes of an added etcd cluster only after a rolling update. */
-    private static final Duration LONGEST_WAIT = Duration.ofDays(30);
+    private static final Duration WAIT_OF_ADDED = Duration.ofDays(30);
 
     private NewEtcd() {}
 
@@ -22,13 +24,18 @@ public final class NewEtcd {
     public static boolean mayBeUnformed(Clusters index, String cluster, String etcd, Instant at) {
         List<Volume> volumes = new Ledger(index, cluster, Optional.empty()).tagged(etcd);
         Instant by = at.minus(BlankSuspects.ONE_RUN);
-        long used = volumes.stream().filter(volume -> hadData(index.facts(), volume, by)).count();
+        Duration wait = EtcdTag.REQUIRED_ETCDS.contains(etcd) ? Duration.ofDays(1) : WAIT_OF_ADDED;
+        long used =
+                volumes.stream()
+                        .filter(v ->
+                                v.createdAt().plus(wait).isBefore(by)
+                                        || hadData(index.facts(), v, by))
+                        .count();
         return !volumes.isEmpty() && used <= volumes.size() / 2;
     }
 
     private static boolean hadData(Facts facts, Volume volume, Instant by) {
         return !volume.snapshot().isEmpty()
-                || volume.createdAt().plus(LONGEST_WAIT).isBefore(by)
                 || volume.isAttachedSince(by)
                 || facts.snapshotsOf(volume.id()).stream()
                         .anyMatch(s ->

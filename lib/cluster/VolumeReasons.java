@@ -132,7 +132,8 @@ final class VolumeReasons {
 
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
-        if (!isReady) {
+        boolean isOnStopped = !isForeign && holder.filter(Instance::isOff).isPresent();
+        if (!isReady || isOnStopped && isAwaited(volume)) {
             reasons.add(Reason.of(Code.NOT_READY));
         }
         if (isForeign) {
@@ -145,6 +146,13 @@ final class VolumeReasons {
             reasons.add(Reason.of(Code.TWO_MEMBERS_ONE_NODE));
         }
         return reasons;
+    }
+
+    /** Whether another node has taken the place of its holder, and cannot get the volume. */
+    private boolean isAwaited(Volume volume) {
+        return facts.runningNodes(cluster).stream()
+                .filter(node -> node.zone().equals(volume.zone()))
+                .anyMatch(node -> !ledger.holds(Optional.of(node.id()), etcd));
     }
 
     private boolean isBesideAnotherMember(Volume volume) {

@@ -234,6 +234,7 @@ final class Survivors {
 
     private Data effectOnData(Reason reason, Volume volume) {
         return switch (reason.code()) {
+            case NOT_READY -> isAtRest(volume) ? Data.SOUND : Data.UNCLEAR;
             case VOLUME_UNUSABLE -> mayBeRepaired(volume) ? Data.UNCLEAR : Data.NONE;
             default -> reason.code().data();
         };
@@ -243,6 +244,13 @@ final class Survivors {
     private boolean mayBeRepaired(Volume volume) {
         return facts.health(volume) == VolumeHealth.RUINED
                 && !facts.contents().get(volume.id()).isCurrent();
+    }
+
+    /** Unattached, or attached to a stopped node. */
+    private boolean isAtRest(Volume volume) {
+        boolean isAttached = volume.state().equals("in-use");
+        return volume.state().equals("available")
+                || isAttached && facts.runningHolderOf(volume).isEmpty();
     }
 
     /** The volumes that keep their discovery tags, by member. */

@@ -28,9 +28,6 @@ public record VanishedCluster(String name, List<SnapshotSet> sets) {
     /** The default of --max-age, which verify-quorum-volumes uses too. */
     public static final String MAX_AGE = "26h";
 
-    /** What to do about an intended removal if there is no snapshot of ours to tag. */
-    private static final String WAIT = "wait until its last snapshot is older than --max-age";
-
     /**
      * @param sets by cluster
      * @param present the clusters that have volumes or nodes
@@ -91,7 +88,8 @@ public record VanishedCluster(String name, List<SnapshotSet> sets) {
                         .formatted(Characters.beside(name), at);
         String hint =
                 "see runbooks/cluster-deleted.md. Only if you deleted the cluster intentionally: "
-                        + markRemoved(sets, awsOptions).orElse(WAIT);
+                        + markRemoved(sets, awsOptions)
+                                .orElse("wait until its last snapshot is older than --max-age");
         return Problem.error(ProblemCode.CLUSTER_UNSEEN, name, summary, hint);
     }
 }

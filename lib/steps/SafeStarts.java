@@ -136,7 +136,9 @@ record SafeStarts(
         if (member.has(Reason.Code.BLANK_SUSPECT)) {
             return isUp && nodes.discovers(member.volume().get(), etcd.etcd());
         }
-        return member.counted();
+        boolean isOnNode = state.facts().holderOf(member.volume().get()).isPresent();
+        boolean isNodeStopped = isOnNode && member.hasOnly(Reason.Code.NOT_READY);
+        return member.counted() || isNodeStopped;
     }
 
     /** A node attaches any available volume in its zone, not necessarily the intended one. */

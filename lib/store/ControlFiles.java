@@ -20,13 +20,22 @@ public final class ControlFiles {
             return List.of();
         }
         List<Problem> problems = new ArrayList<>();
-        BackupFindings.dangers(store).forEach(danger -> problems.add(danger.asError()));
+        BackupFindings.dangers(store)
+                .forEach(danger -> problems.add(withCaution(danger, store).asError()));
         MarkerFile.danger(store, now, Severity.ERROR).ifPresent(problems::add);
         if (store.members() == 0 && !maySpecBeDamaged(contents)) {
             problems.add(withoutSpec(store));
         }
         archived(store).ifPresent(problems::add);
         return problems;
+    }
+
+    /** With the file, etcd-manager never forms a cluster that is only slow to start. */
+    private static Problem withCaution(Problem danger, BackupStore store) {
+        boolean mayBeNew = danger.is(ProblemCode.MARKER_MISSING) && store.backups().isEmpty();
+        return mayBeNew
+                ? danger.withHint("only if this etcd cluster has ever served: " + danger.hint())
+                : danger;
     }
 
     /** A damaged file is reported as unread. */

@@ -111,7 +111,7 @@ public record Reason(Code code, String key) implements ReportCode, Comparable<Re
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
                 Tags.NO_HELP,
-                "the volume is neither available nor attached",
+                "the volume is neither available nor attached to a running node",
                 "do not tag it until it is available, or a node that finds it runs out"
                         + " of device names"),
         FOREIGN_ATTACHMENT(

@@ -6,7 +6,6 @@ import account.Volume;
 import cluster.Clusters;
 import cluster.EtcdCluster;
 import cluster.NewEtcd;
-import cluster.Times;
 
 import command.Context;
 
@@ -58,8 +57,8 @@ public record VolumeDangers(Clusters index, Context ops) {
                 continue;
             }
             int last = withData.indexOf(replacement.last());
-            if (isUnconfirmed(sets, replacement.last(), at.get())) {
-                List<SnapshotSet> old = withData.subList(last, withData.size());
+            List<SnapshotSet> old = withData.subList(last, withData.size());
+            if (isUnconfirmed(sets, old, at.get())) {
                 String ifLost = "runbooks/cluster-deleted.md, Blank volumes already exist";
                 reportReset("Blank volumes replaced those of", etcd, old, at.get(), ifLost);
                 return;
@@ -75,26 +74,17 @@ public record VolumeDangers(Clusters index, Context ops) {
             EtcdCluster etcd, Freshness sets, List<SnapshotSet> withData, BackupStore store) {
         Instant at = store.markerFile().createdAt();
         List<SnapshotSet> old = Replacement.before(at, withData);
-        // Whatever deleted the file may have deleted the backups too.
+        // etcd-manager takes backups only once it has formed a cluster. They may be deleted too.
         boolean hadData =
-                wasBackedUp(etcd, store, at)
-                        || !NewEtcd.mayBeUnformed(index, etcd.cluster(), etcd.etcd(), at);
-        if (hadData
-                && !old.isEmpty()
-                && !isRestoredSince(etcd, at)
-                && isUnconfirmed(sets, old.getFirst(), at)) {
+                store.periodic().stream()
+                                .flatMap(name -> BackupStore.time(name).stream())
+                                .anyMatch(at::isAfter)
+                        || !old.isEmpty()
+                                && !NewEtcd.mayBeUnformed(index, etcd.cluster(), etcd.etcd(), at);
+        if (hadData && !isRestoredSince(etcd, at) && isUnconfirmed(sets, old, at)) {
             String what = "etcd-manager found no etcd-cluster-created file, and emptied";
             reportReset(what, etcd, old, at, "runbooks/cluster-reset.md");
         }
-    }
-
-    /** etcd-manager takes backups only of a cluster that it has formed. */
-    private static boolean wasBackedUp(EtcdCluster etcd, BackupStore store, Instant createdAt) {
-        Instant firstVolumeAt =
-                Times.earliest(etcd.volumes(), Volume::createdAt).orElse(Instant.MIN);
-        return store.periodic().stream()
-                .flatMap(name -> BackupStore.time(name).stream())
-                .anyMatch(at -> at.isAfter(firstVolumeAt) && at.isBefore(createdAt));
     }
 
     /** Whether a quorum has since been restored, and not from snapshots of the empty cluster. */
@@ -109,10 +99,11 @@ public record VolumeDangers(Clusters index, Context ops) {
         return restored >= etcd.quorum();
     }
 
-    private boolean isUnconfirmed(Freshness sets, SnapshotSet old, Instant resetAt) {
+    private boolean isUnconfirmed(Freshness sets, List<SnapshotSet> old, Instant resetAt) {
         Instant earliest = ops.report().startedAt().minus(ConfirmedData.AFTER_RESET);
         Instant since = ConfirmedData.at(sets.all()).filter(earliest::isBefore).orElse(earliest);
-        return since.isBefore(resetAt) && !isDataCompared(sets, old, resetAt);
+        return since.isBefore(resetAt)
+                && (old.isEmpty() || !isDataCompared(sets, old.getFirst(), resetAt));
     }
 
     /** With --inspect, {@link ResetWatch} compares main's new data with the old. */
@@ -134,7 +125,7 @@ public record VolumeDangers(Clusters index, Context ops) {
                                 etcd.etcd(),
                                 etcd.cluster(),
                                 TimeText.minute(at),
-                                old.getFirst().set());
+                                old.isEmpty() ? "gone" : old.getFirst().set());
         String ifLost = "check your objects. If they are gone, see " + runbook;
         new ResetAdvice(ops, etcd.cluster()).report(summary, ifLost, old);
     }

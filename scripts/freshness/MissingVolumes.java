@@ -77,19 +77,12 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
                 .ifPresent(ops.report()::next);
     }
 
+    /** Without the cluster spec, only the operator knows whether an etcd cluster was removed. */
     private void adviseOnEtcd(Freshness gone) {
-        String name = cluster.name();
-        boolean isRequired = EtcdTag.REQUIRED_ETCDS.contains(gone.etcd());
-        if (isRequired
-                || cluster.store().isPresent()
-                || cluster.index().isRemoved(name, gone.etcd())) {
-            String what = "no volumes remain for " + gone.etcd() + " of " + name;
-            String hint = "run verify-quorum-volumes";
-            ops.report().add(Problem.error(ProblemCode.CLUSTER_GONE, name, what, hint));
-
-        } else {
-            String options = ops.commands().awsOptions();
-            adviseIfRemoved(gone.etcd(), VanishedCluster.markRemoved(gone.all(), options));
+        if (!EtcdTag.REQUIRED_ETCDS.contains(gone.etcd()) && cluster.store().isEmpty()) {
+            adviseIfRemoved(
+                    gone.etcd(),
+                    VanishedCluster.markRemoved(gone.all(), ops.commands().awsOptions()));
         }
     }
 

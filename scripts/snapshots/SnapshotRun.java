@@ -246,8 +246,23 @@ public final class SnapshotRun {
             return index;
         }
         Map<String, Instant> served = new TreeMap<>();
-        QuorumJudgement.etcds(index, cluster).forEach(etcd -> served.put(etcd, Facts.CONFIRMED));
+        for (EtcdCluster etcd : statuses(index, cluster)) {
+            if (canBeConfirmed(etcd, index.facts())) {
+                served.put(etcd.etcd(), Facts.CONFIRMED);
+            }
+        }
         return index.withStore(served, index.facts().specified());
+    }
+
+    /**
+     * The operator sees the data that the nodes serve, or have served, which may be on other
+     * volumes.
+     */
+    private static boolean canBeConfirmed(EtcdCluster etcd, Facts facts) {
+        if (facts.runningNodes(etcd.cluster()).isEmpty()) {
+            return etcd.counted() == 0 && etcd.nearMisses().isEmpty();
+        }
+        return etcd.running(facts).size() == etcd.members().size();
     }
 
     private Clusters withStateStore(Clusters index, String cluster) {

@@ -70,6 +70,9 @@ public final class Dangers {
                         PREFIX + "the nodes run without their volumes",
                         withSet(THREE).withVolumes(Dangers::withoutNode),
                         NOW),
+                maintained(
+                        "stopped nodes keep the volumes from their replacements",
+                        replacedWhileStopped("b", "c")),
                 backedUp("another tool copies no tags", THREE.plus(untaggedRun())),
                 maintained("blank volumes replaced main", blankMain()),
                 maintained("a restore command is pending", THREE.plus(restoreCommand())),
@@ -120,6 +123,25 @@ public final class Dangers {
             changed = changed.withVolume(main(member), volume -> volume.untag("k8s.io/etcd/main"));
         }
         return changed;
+    }
+
+    private static World replacedWhileStopped(String... members) {
+        World world = THREE;
+        for (String member : members) {
+            World.Instance old = THREE.instance(Worlds.instanceId(C, member));
+            String id = Worlds.id("i", "after " + old.id());
+            world =
+                    world.withInstance(old.id(), node -> node.state("stopped"))
+                            .plus(
+                                    new World.Instance(
+                                            id,
+                                            old.zone(),
+                                            "running",
+                                            old.rootDevice(),
+                                            old.tags(),
+                                            daysAgo(2)));
+        }
+        return world;
     }
 
     private static World.Volume withoutNode(World.Volume volume) {

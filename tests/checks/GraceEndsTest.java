@@ -101,4 +101,44 @@ class GraceEndsTest {
 
         cluster.run(CHECK).mustEnd("fresh", 0);
     }
+
+    @Test
+    void a_confirmation_does_not_cover_blank_volumes_that_the_running_nodes_do_not_use() {
+        liveFor(Duration.ofDays(2));
+        cluster.recreate();
+        cluster.members().forEach(cluster::launch);
+        cluster.change(world -> world.withVolumes(World.Volume::detached));
+        cluster.pass(Duration.ofMinutes(10));
+
+        cluster.run("snapshot-all --set data-confirmed-1 --cluster " + Worlds.CLUSTER)
+                .mustEnd("degraded", 21);
+
+        assertTrue(cluster.run(CHECK).errors().contains("BLANK_SUSPECT"));
+    }
+
+    @Test
+    void a_cluster_of_a_few_days_is_not_taken_for_new_at_night() {
+        liveFor(Duration.ofDays(5));
+        cluster.members().forEach(cluster::terminate);
+        cluster.change(world -> StateStore.unformed(world, StateStore.ETCD_VERSION));
+
+        Harness.Ran ran = cluster.run(WITH_STORE);
+
+        assertEquals(List.of("MARKER_MISSING", "MARKER_MISSING"), ran.errors());
+        assertTrue(
+                ran.out().contains("only if this etcd cluster has ever served: echo"), ran.shown());
+    }
+
+    @Test
+    void older_backups_show_a_reset_although_no_snapshot_is_left() {
+        cluster.pass(Duration.ofDays(2));
+        List<World.StoredObject> before =
+                StateStore.backup(Worlds.CLUSTER, "main", 3, cluster.account("before").now());
+        cluster.recreate();
+        cluster.change(world -> world.plus(before.toArray(World.StoredObject[]::new)));
+        cluster.members().forEach(cluster::launch);
+        cluster.pass(Duration.ofMinutes(20));
+
+        assertEquals(List.of("CLUSTER_RESET"), cluster.run(WITH_STORE).errors());
+    }
 }

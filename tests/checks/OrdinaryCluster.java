@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** What kops, the nodes and etcd-manager do to an account while nothing goes wrong. */
 final class OrdinaryCluster {
@@ -111,6 +112,11 @@ final class OrdinaryCluster {
             }
         }
         store(files(etcds, now, "spec"));
+    }
+
+    /** For what is not ordinary. */
+    void change(UnaryOperator<World> mishap) {
+        world = mishap.apply(world);
     }
 
     List<String> members() {

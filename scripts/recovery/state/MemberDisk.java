@@ -65,7 +65,13 @@ public record MemberDisk(String member, Kind kind, Optional<Volume> volume, Opti
         }
         for (EtcdCluster.Member member : etcd.members()) {
             for (Reason reason : member.reasons()) {
-                if (!OF_DATA.contains(reason.code())) {
+                boolean isOnStoppedNode =
+                        reason.code() == Reason.Code.NOT_READY
+                                && member.volume()
+                                        .filter(Volume::isReadable)
+                                        .flatMap(Volume::attachedTo)
+                                        .isPresent();
+                if (!OF_DATA.contains(reason.code()) && !isOnStoppedNode) {
                     return Optional.of(
                             "%s/%s: %s.".formatted(etcd.etcd(), member.name(), reason.sentence()));
                 }
