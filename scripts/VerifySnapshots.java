@@ -166,13 +166,11 @@ public final class VerifySnapshots extends ReportingCommand {
     protected Outcome run(Context ops) {
         PrivateFolder.sweep(PrivateFolder.parent(ops.console().env()));
         Checks checks = checks(ops);
-        String stateStore = stores.named(ops.console().env());
-        view =
-                Optional.of(
-                        new FreshnessView(ops, checks.sets, checks.backups, !stateStore.isEmpty()));
+
+        view = Optional.of(new FreshnessView(ops, checks.sets, checks.backups));
         inspection.begin(ops.session().connection(), ops.console(), ops.report(), false);
 
-        Survey survey = Survey.read(ops, maxAge, stateStore);
+        Survey survey = Survey.read(ops, maxAge, stores.named(ops.console().env()));
         Set<Problem> ofVolumes = checkVolumes(ops, survey);
         for (String name : survey.clusters()) {
             ops.report().about(name, () -> check(ops, checks, survey, name));

@@ -374,23 +374,16 @@ public final class Ledger {
      * later, so these count only from their own oldest volume.
      */
     Instant existedAt(String etcd, String member) {
-        Instant since = existedAt(member);
-        if (EtcdTag.REQUIRED_ETCDS.contains(etcd)) {
-            return since;
-        }
-        return Times.earliest(tagged(etcd), Volume::createdAt)
-                .filter(since::isBefore)
-                .orElse(since);
-    }
-
-    private Instant existedAt(String member) {
         List<Instant> created = new ArrayList<>(List.of(Instant.MAX));
-        for (String etcd : List.of("main", "events")) {
+        for (String first : EtcdTag.REQUIRED_ETCDS) {
             // Older volumes of the same member may be left-over copies.
-            Times.latest(claiming(etcd, member), v -> facts.beganWith(v).orElse(v.createdAt()))
+            Times.latest(claiming(first, member), v -> facts.beganWith(v).orElse(v.createdAt()))
                     .ifPresent(created::add);
         }
-        return Collections.min(created);
+        Instant since = Collections.min(created);
+        return Times.earliest(tagged(etcd), Volume::createdAt)
+                .filter(added -> !EtcdTag.REQUIRED_ETCDS.contains(etcd) && added.isAfter(since))
+                .orElse(since);
     }
 
     /** The volumes whose etcd tag names the member. */

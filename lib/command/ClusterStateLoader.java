@@ -275,8 +275,10 @@ public record ClusterStateLoader(
     public List<EtcdCluster> judge(Clusters index, String cluster) {
         List<EtcdCluster> statuses =
                 QuorumJudgement.judge(index, cluster, scope.generation(), scope.etcds());
-        Findings.of(statuses, scope.etcds(), index.facts())
-                .forEach((etcd, found) -> report.about(cluster, etcd, () -> add(found)));
+        Map<String, List<Problem>> findings = Findings.of(statuses, scope.etcds(), index.facts());
+        for (String etcd : findings.keySet()) {
+            report.about(cluster, etcd, () -> findings.get(etcd).forEach(this::addInThisRegion));
+        }
         report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
@@ -285,16 +287,9 @@ public record ClusterStateLoader(
         return statuses;
     }
 
-    private void add(List<Problem> findings) {
-        findings.forEach(finding -> report.add(inThisRegion(finding)));
-    }
-
     /** A hint that ends in a command for the tags of snapshots must work where it is pasted. */
-    private Problem inThisRegion(Problem finding) {
-        if (!finding.hint().matches(".*: aws ec2 \\w+-tags .*")) {
-            return finding;
-        }
-        String hint = finding.hint() + commands.awsOptions();
-        return finding.withHint(hint);
+    private void addInThisRegion(Problem finding) {
+        boolean isCommand = finding.hint().matches(".*: aws ec2 \\w+-tags .*");
+        report.add(isCommand ? finding.withHint(finding.hint() + commands.awsOptions()) : finding);
     }
 }

@@ -211,7 +211,7 @@ public final class Ec2Queries implements ClusterSearch {
         boolean needsAllNodes = mayAnyNodeWait || etcd.stream().anyMatch(Ec2Queries::mayListTooFew);
         Map<String, Instance> instances = new HashMap<>();
         if (coversAllClusters || needsAllNodes) {
-            instances.putAll(byId(nodes(), Instance::id));
+            instances.putAll(byId(nodes("running"), Instance::id));
             seen.removeAll(instances.keySet());
         }
         instances.putAll(instances(seen));
@@ -477,10 +477,7 @@ public final class Ec2Queries implements ClusterSearch {
     /** The facts with every control-plane node of the region, also those that are stopped or hold no volume. */
     public Facts withNodes(Facts facts) {
         Map<String, Instance> all = new HashMap<>(facts.instances());
-        instances("describing control-plane nodes in " + region,
-                filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
-                filter("instance-state-name", List.of("pending", "running", "stopping", "stopped")))
-                .forEach(node -> all.put(node.id(), node));
+        nodes("pending", "running", "stopping", "stopped").forEach(node -> all.put(node.id(), node));
         return facts.withInstances(all);
     }
 
@@ -518,10 +515,10 @@ public final class Ec2Queries implements ClusterSearch {
         }));
     }
 
-    private List<Instance> nodes() {
-        return instances("describing instances in " + region,
+    private List<Instance> nodes(String... states) {
+        return instances("describing control-plane nodes in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
-                filter("instance-state-name", List.of("running")));
+                filter("instance-state-name", List.of(states)));
     }
 
     /** Those of the snapshots that still exist, whoever owns them. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 import cluster.EtcdCluster;
-import cluster.Plural;
+import cluster.Times;
 import report.Problem;
 import report.Problem.Severity;
 import tags.ProblemCode;
@@ -144,7 +144,7 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
                     "run snapshot-all, or wait for your schedule. The check fails once --max-age has passed without one");
         }
         List<String> words = new ArrayList<>(List.of(counts.map(s -> "the latest restorable snapshot set, " + named(s) + ", is "
-                + inWords(age) + " old").orElse("no restorable snapshot set found")));
+                + Times.inWords(age) + " old").orElse("no restorable snapshot set found")));
         passed.stream().limit(SHOWN).forEach(p -> words.add(named(p.set) + " " + p.why));
         if (passed.size() > SHOWN) {
             words.add(passed.size() - SHOWN + " more skipped");
@@ -183,10 +183,5 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
     /** Whether a newer set went wrong. */
     private boolean isTroubled() {
         return passed.stream().anyMatch(p -> !p.isUnderWay);
-    }
-
-    private static String inWords(Duration age) {
-        return age.toHours() >= 48 ? age.toDays() + " days" : age.toMinutes() >= 120 ? age.toHours() + " hours"
-                : Plural.of(age.toMinutes(), "minute");
     }
 }

@@ -1,5 +1,7 @@
 package output;
 
+import cluster.Times;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,23 +24,16 @@ public final class TimeText {
     }
 
     static String ago(Instant at, Instant now) {
-        return rounded(age(at, now), " min", " hours", " days") + " ago";
+        return Times.inWords(age(at, now)) + " ago";
     }
 
     /** For a table cell: "3d". */
     public static String shortAge(Instant at, Instant now) {
-        return rounded(age(at, now), "m", "h", "d");
+        return Times.rounded(age(at, now), "m", "h", "d");
     }
 
     /** Never negative, because the clocks of this machine and of AWS can differ. */
     public static Duration age(Instant at, Instant now) {
         return at.isAfter(now) ? Duration.ZERO : Duration.between(at, now);
-    }
-
-    private static String rounded(Duration age, String minutes, String hours, String days) {
-        if (age.toDays() >= 2) {
-            return age.toDays() + days;
-        }
-        return age.toHours() >= 2 ? age.toHours() + hours : age.toMinutes() + minutes;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 import cluster.CommandWords;
 import cluster.Plural;
+import cluster.Times;
 import report.Problem;
 import report.Problem.Severity;
 import tags.ProblemCode;
@@ -108,8 +109,6 @@ public final class BackupFindings {
     }
 
     private static String age(Instant at, Instant now) {
-        Duration age = Duration.between(at, now);
-        return age.toHours() >= 48 ? age.toDays() + " days" : age.toMinutes() >= 120 ? age.toHours() + " hours"
-                : Math.max(0, age.toMinutes()) + " min";
+        return Times.inWords(Duration.between(at, now));
     }
 }

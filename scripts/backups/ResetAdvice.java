@@ -34,8 +34,17 @@ record ResetAdvice(Context ops, String cluster) {
         goodSets.stream()
                 .filter(SnapshotTool::isOurs)
                 .findFirst()
-                .map(set -> List.of("--protect", set.set(), "--keep-for", ConfirmedData.keepFor()))
-                .ifPresent(protect -> ops.report().next(snapshotAll(protect)));
+                .map(set ->
+                        List.of(
+                                "snapshot-all",
+                                "--cluster",
+                                cluster,
+                                "--protect",
+                                set.set(),
+                                "--keep-for",
+                                ConfirmedData.keepFor()))
+                .map(words -> ops.commands().of(words, ops.commands().stateStore()))
+                .ifPresent(ops.report()::next);
     }
 
     /** --protect covers only our own sets. */
@@ -44,13 +53,5 @@ record ResetAdvice(Context ops, String cluster) {
                 ? ""
                 : ". Make sure that %s does not delete the snapshots up to %s"
                         .formatted(SnapshotTool.inWords(set.snapshots()), set.set());
-    }
-
-    private String snapshotAll(List<String> options) {
-        return ops.commands()
-                .of(
-                        List.of("snapshot-all", "--cluster", cluster),
-                        options,
-                        ops.commands().stateStore());
     }
 }

@@ -46,20 +46,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Gives the recovery points of each cluster to {@link ResetCheck}, and reports a reset. */
-public final class ResetWatch {
-    private final BackupCheck backups;
-    private final Inspection inspection;
-    private final Workplace workplace;
-    private final Context ops;
-
-    public ResetWatch(
-            Context ops, BackupCheck backups, Inspection inspection, Workplace workplace) {
-        this.ops = ops;
-        this.backups = backups;
-        this.inspection = inspection;
-        this.workplace = workplace;
-    }
-
+public record ResetWatch(
+        Context ops, BackupCheck backups, Inspection inspection, Workplace workplace) {
     /**
      * @param main the snapshot sets of main
      * @param store its backups, if they were listed

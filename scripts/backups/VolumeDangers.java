@@ -49,24 +49,18 @@ public record VolumeDangers(Clusters index, Context ops) {
         }
         List<SnapshotSet> withData =
                 sets.all().stream().filter(SnapshotSet::hasCompletedQuorum).toList();
-        // Creating a cluster on blank volumes is no second reset, even after its confirmation.
-        int sinceBlank = withData.size();
         for (Replacement replacement : Replacement.find(withData, etcd.volumes(), index.facts())) {
             Optional<Instant> at = replacement.blankAt(etcd.volumes(), etcd.quorum());
-            if (at.isEmpty()) {
-                continue;
-            }
-            int last = withData.indexOf(replacement.last());
-            List<SnapshotSet> old = withData.subList(last, withData.size());
-            if (isUnconfirmed(sets, old, at.get())) {
+            List<SnapshotSet> old =
+                    withData.subList(withData.indexOf(replacement.last()), withData.size());
+            if (at.isPresent() && isUnconfirmed(sets, old, at.get())) {
                 String ifLost = "runbooks/cluster-deleted.md, Blank volumes already exist";
                 reportReset("Blank volumes replaced those of", etcd, old, at.get(), ifLost);
                 return;
             }
-            sinceBlank = Math.min(sinceBlank, last);
         }
         if (store.isPresent()) {
-            checkCreation(etcd, sets, withData.subList(0, sinceBlank), store.get());
+            checkCreation(etcd, sets, withData, store.get());
         }
     }
 

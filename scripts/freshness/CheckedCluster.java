@@ -50,7 +50,7 @@ public final class CheckedCluster {
     private final List<SnapshotSet> sets;
 
     private final Optional<StoreContents> store;
-    private final boolean hasOnlyCopies;
+    private final boolean isAfterDrill;
 
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
@@ -67,7 +67,7 @@ public final class CheckedCluster {
         store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
         snapshots = survey.snapshots(name);
 
-        hasOnlyCopies = survey.hasOnlyCopies(name);
+        isAfterDrill = survey.hasOnlyCopies(name) && hasVolumes();
         this.etcds = etcds;
         sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
         removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
@@ -163,9 +163,7 @@ public final class CheckedCluster {
 
     /** Whether an etcd cluster needs a recent snapshot set, even if no volume shows its members. */
     boolean needsSets(String etcd) {
-        return etcd(etcd).isPresent()
-                || scope.cluster().isPresent()
-                || hasOnlyCopies && hasVolumes();
+        return etcd(etcd).isPresent() || scope.cluster().isPresent() || isAfterDrill;
     }
 
     /** By etcd cluster, main first. The list is empty if only snapshot sets remain of it. */

@@ -23,11 +23,11 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /** Shows the results as JSON and as tables. After a failure, it shows those that were reached. */
-public record FreshnessView(Context ops, FreshnessCheck sets, BackupCheck s3, boolean hasStore) {
+public record FreshnessView(Context ops, FreshnessCheck sets, BackupCheck s3) {
     public void fill(ObjectNode json) {
         ArrayNode list = json.putArray("freshness");
         sets.results().forEach(result -> fill(list.addObject(), result));
-        if (hasStore) {
+        if (!s3.results().isEmpty()) {
             backups().fill(json.putArray("s3_backups"));
         }
     }

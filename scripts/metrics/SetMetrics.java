@@ -119,9 +119,9 @@ public final class SetMetrics {
     }
 
     private String labels(Problem problem, Report report) {
-        return "region=\"%s\",cluster=\"%s\",code=\"%s\",severity=\"%s\"".formatted(escaped(region),
-                escaped(report.subjectOf(problem).cluster()), escaped(problem.id().isEmpty() ? problem.code() : problem.id()),
-                problem.isError() ? "error" : "warning");
+        Report.Subject of = report.subjectOf(problem);
+        String code = problem.id().isEmpty() ? problem.code() : problem.id();
+        return labels(of.cluster(), of.etcd()) + ",code=\"%s\",severity=\"%s\"".formatted(escaped(code), problem.isError() ? "error" : "warning");
     }
 
     private String labels(Freshness of) {

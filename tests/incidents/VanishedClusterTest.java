@@ -116,9 +116,8 @@ class VanishedClusterTest {
             world = world.without(Worlds.volumeId(Worlds.CLUSTER, etcd, member));
         }
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
-            Harness.Ran ran = Harness.in(cloud).verifySnapshots().mustEnd("stale", 20);
-            assertEquals(
-                    List.of("NO_VOLUME", "NO_VOLUME", "NO_VOLUME", "CLUSTER_GONE"), ran.errors());
+            Harness.Ran ran = Harness.in(cloud).verifySnapshots().mustEnd("lost", 20);
+            assertEquals(List.of("NO_VOLUME", "NO_VOLUME", "NO_VOLUME"), ran.errors());
             assertTrue(ran.next().get(0).contains("verify-quorum-volumes"), ran.shown());
         }
     }
