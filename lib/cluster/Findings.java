@@ -38,7 +38,9 @@ public final class Findings {
         Map<String, List<Problem>> found = new LinkedHashMap<>();
         judged.forEach(etcd -> found.put(etcd.etcd(), new Findings(facts).find(etcd, judged)));
         if (wanted.isEmpty()) {
-            found.putIfAbsent("events", List.of(eventsUnseen(judged.get(0).cluster())));
+            // A kops spec may do without events, so this is no loss. Who names the etcd cluster has it judged.
+            found.putIfAbsent("events", List.of(Problem.warning(ProblemCode.EVENTS_UNSEEN, "events",
+                    "no volumes found for the events etcd cluster of " + judged.get(0).cluster())));
         }
         return found;
     }
@@ -214,11 +216,5 @@ public final class Findings {
             problems.add(Problem.warning(ProblemCode.UNKNOWN_ETCD, etcd.etcd(), etcd.etcd() + " of " + etcd.cluster()
                     + ": kops does not support this etcd cluster name"));
         }
-    }
-
-    /** A kops spec may do without events, so this is no loss. Who names the etcd cluster has it judged. */
-    private static Problem eventsUnseen(String cluster) {
-        return Problem.warning(ProblemCode.EVENTS_UNSEEN, "events",
-                "no volumes found for the events etcd cluster of " + cluster);
     }
 }

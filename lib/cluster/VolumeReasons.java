@@ -133,7 +133,7 @@ final class VolumeReasons {
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
         boolean isOnStopped = !isForeign && holder.filter(Instance::isOff).isPresent();
-        if (!isReady || isOnStopped && isAwaited(volume)) {
+        if (!isReady || isOnStopped && (isAwaited(volume) || isRestoreUnderWay())) {
             reasons.add(Reason.of(Code.NOT_READY));
         }
         if (isForeign) {
@@ -153,6 +153,12 @@ final class VolumeReasons {
         return facts.runningNodes(cluster).stream()
                 .filter(node -> node.zone().equals(volume.zone()))
                 .anyMatch(node -> !ledger.holds(Optional.of(node.id()), etcd));
+    }
+
+    /** The order in which the stopped nodes start then decides which writes survive. */
+    private boolean isRestoreUnderWay() {
+        return ledger.tagged(etcd).stream()
+                .anyMatch(v -> !v.snapshot().isEmpty() && !VolumeUse.hasRun(facts, v));
     }
 
     private boolean isBesideAnotherMember(Volume volume) {

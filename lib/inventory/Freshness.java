@@ -102,11 +102,6 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
         return set.parts().stream().anyMatch(part -> !ids.contains(part.sourceVolume()));
     }
 
-    /** Whether the members are new, and their first snapshot set is still to come. */
-    public boolean isDue() {
-        return counts.isEmpty() && stale.isEmpty();
-    }
-
     /** Whether snapshot-all may still add the snapshots that the set lacks. */
     private static boolean isStarting(SnapshotSet set, Instant now) {
         return set.verdict() == SnapshotSet.Verdict.INCOMPLETE && !set.isMarked() && !set.isMaybeEmpty()
@@ -139,7 +134,7 @@ public record Freshness(String cluster, String etcd, List<SnapshotSet> all, Opti
 
     /** Which set counts, how old it is, and why newer sets do not count. */
     public Problem problem() {
-        if (isDue()) {
+        if (counts.isEmpty() && stale.isEmpty()) {
             return Problem.warning(ProblemCode.NO_SET, etcd, etcd + " of " + cluster + " has new members, so a snapshot set is due",
                     "run snapshot-all, or wait for your schedule. The check fails once --max-age has passed without one");
         }

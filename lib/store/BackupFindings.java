@@ -95,17 +95,14 @@ public final class BackupFindings {
         Optional<String> copy = isBackup ? backupAt.map(at -> "S3 backup " + store.newest().orElseThrow() + ", " + age(at, now)
                 + " old") : setAt.map(at -> "snapshot set " + set.orElse("") + ", " + age(at, now) + " old");
         return survivor.map(member -> "the volume of member " + member + ", if that member was up until quorum was lost"
-                + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy).map(way -> way(store, way + laterExport(store)));
+                + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy)
+                .map(way -> Problem.note(ProblemCode.NEWEST_WAY_BACK, store.etcd(), "the most recent recovery option is " + way + laterExport(store),
+                        ProblemCode.NEWEST_WAY_BACK.remedy()));
     }
 
     private static String laterExport(BackupStore store) {
         return store.backups().stream().reduce((older, newer) -> newer).filter(last -> !store.newest().orElseThrow().equals(last))
                 .map(export -> ". The export " + export + " may be newer or older; recover compares them").orElse("");
-    }
-
-    private static Problem way(BackupStore store, String way) {
-        return new Problem(ProblemCode.NEWEST_WAY_BACK.word(), Severity.NOTE, store.etcd(), "the most recent recovery option is " + way,
-                ProblemCode.NEWEST_WAY_BACK.remedy());
     }
 
     private static String age(Instant at, Instant now) {

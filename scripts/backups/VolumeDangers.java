@@ -68,11 +68,12 @@ public record VolumeDangers(Clusters index, Context ops) {
             EtcdCluster etcd, Freshness sets, List<SnapshotSet> withData, BackupStore store) {
         Instant at = store.markerFile().createdAt();
         List<SnapshotSet> old = Replacement.before(at, withData);
+        Instant confirmedAt = ConfirmedData.at(sets.all()).orElse(Instant.MIN);
         // etcd-manager takes backups only once it has formed a cluster. They may be deleted too.
         boolean hadData =
                 store.periodic().stream()
                                 .flatMap(name -> BackupStore.time(name).stream())
-                                .anyMatch(at::isAfter)
+                                .anyMatch(taken -> taken.isAfter(confirmedAt) && taken.isBefore(at))
                         || !old.isEmpty()
                                 && !NewEtcd.mayBeUnformed(index, etcd.cluster(), etcd.etcd(), at);
         if (hadData && !isRestoredSince(etcd, at) && isUnconfirmed(sets, old, at)) {

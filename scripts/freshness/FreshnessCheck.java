@@ -70,14 +70,13 @@ public final class FreshnessCheck {
         for (Map.Entry<String, List<String>> entry : cluster.members().entrySet()) {
             String etcd = entry.getKey();
             List<String> members = entry.getValue();
-            List<SnapshotSet> sets = cluster.setsOf(etcd);
             if (cluster.needsSets(etcd)) {
                 ops.report()
                         .about(
                                 cluster.name(),
                                 etcd,
                                 () -> checked.add(latest(survey, cluster, etcd, members)));
-            } else if (!sets.isEmpty()) {
+            } else if (!cluster.setsOf(etcd).isEmpty()) {
                 missing.noteSkipped(etcd);
             }
         }
@@ -151,7 +150,7 @@ public final class FreshnessCheck {
                     cluster.members().get(result.etcd()).isEmpty() && !result.all().isEmpty();
             if (isStale && hasOnlySets || cluster.hasVanished(result.etcd())) {
                 withoutVolumes.add(result);
-            } else if ((isStale || result.isDue()) && !cluster.isUnhealthy()) {
+            } else if (isStale && !cluster.isUnhealthy()) {
                 needNewSet.add(cluster.name());
             }
         }

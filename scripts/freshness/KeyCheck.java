@@ -18,13 +18,15 @@ import java.util.stream.Stream;
 
 /** Checks the KMS keys on which a cluster's volumes and latest snapshot sets depend. */
 record KeyCheck(Context ops, Survey survey) {
-    /** Returns false if a key is unusable, because a new snapshot set would then be so too. */
+    /**
+     * Returns false if a volume's key is unusable, because nothing else helps before its repair.
+     */
     boolean check(CheckedCluster cluster, List<Freshness> results) {
         Set<String> keys = new TreeSet<>();
         for (EtcdCluster etcd : cluster.etcds()) {
             etcd.volumes().forEach(volume -> keys.add(volume.kmsKey()));
         }
-        Set<String> ofVolumes = Set.copyOf(keys);
+        boolean areUsable = keys.stream().noneMatch(survey.unusableKeys()::containsKey);
         results.stream()
                 .flatMap(KeyCheck::neededSets)
                 .flatMap(set -> set.snapshots().stream())
@@ -40,7 +42,7 @@ record KeyCheck(Context ops, Survey survey) {
                 unusable.repair(ops.commands().awsOptions()).ifPresent(ops.report()::next);
             }
         }
-        return ofVolumes.stream().noneMatch(survey.unusableKeys()::containsKey);
+        return areUsable;
     }
 
     /** A skipped set matters only if no other one is recent enough. */

@@ -44,10 +44,11 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
      */
     void adviseOn(List<Freshness> gone) {
         Optional<Snapshot> copy = Copies.newestIfCopy(cluster.snapshots());
+        boolean hasNodes = !cluster.index().facts().nodes(cluster.name()).isEmpty();
         boolean hasSetsOfOurs = !cluster.snapshots().isEmpty();
         if (copy.isPresent() && !cluster.isUnhealthy()) {
             adviseNewCopy(copy.get());
-        } else if (cluster.hasVolumes() || !hasSetsOfOurs || hasNodes()) {
+        } else if (cluster.hasVolumes() || !hasSetsOfOurs || hasNodes) {
             gone.forEach(this::adviseOnEtcd);
         } else {
             String prune =
@@ -59,10 +60,6 @@ record MissingVolumes(Context ops, CheckedCluster cluster) {
                                     "--deleted-cluster");
             adviseIfRemoved("the cluster", Optional.of(prune));
         }
-    }
-
-    private boolean hasNodes() {
-        return !cluster.index().facts().nodes(cluster.name()).isEmpty();
     }
 
     /**

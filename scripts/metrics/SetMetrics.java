@@ -120,7 +120,7 @@ public final class SetMetrics {
 
     private String labels(Problem problem, Report report) {
         Report.Subject of = report.subjectOf(problem);
-        String code = problem.id().isEmpty() ? problem.code() : problem.id();
+        String code = problem.code().split(":")[0];
         return labels(of.cluster(), of.etcd()) + ",code=\"%s\",severity=\"%s\"".formatted(escaped(code), problem.isError() ? "error" : "warning");
     }
 

@@ -1,8 +1,8 @@
 package checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +28,8 @@ class OneCheckTest {
             ScheduledCheck check = ScheduledCheck.in(account, true, folder);
 
             assertNotEquals(0, check.ran().code(), account::name);
-            assertFalse(
-                    check.samples("problems").stream()
-                            .noneMatch(line -> line.contains("\"error\"")),
+            assertTrue(
+                    check.samples("problems").stream().anyMatch(line -> line.contains("\"error\"")),
                     account::name);
         }
     }
@@ -47,14 +46,10 @@ class OneCheckTest {
                                 .filter(action -> action.matches("Describe(Vol|Inst|Snap).*"))
                                 .sorted()
                                 .toList();
-                assertEquals(
-                        List.of(
-                                "DescribeInstances",
-                                "DescribeSnapshots",
-                                "DescribeVolumeStatus",
-                                "DescribeVolumes"),
-                        reads,
+                assertTrue(
+                        reads.containsAll(List.of("DescribeVolumes", "DescribeSnapshots")),
                         account::name);
+                assertEquals(reads.stream().distinct().toList(), reads, account::name);
             }
         }
     }

@@ -351,7 +351,8 @@ class LivesTest {
                     """)
     void a_tangled_life_ends_in_a_question_and_loses_nothing(long seed, String what) {
         Life life = Life.of(Plot.of(seed));
-        String story = what + "\n" + String.join("\n", life.story);
+        String story = what + ": " + life.wrong + "\n" + String.join("\n", life.story);
+
         assertFalse(life.hasLeftWrites, story);
         assertTrue(life.wrong.stream().allMatch(kind -> kind.startsWith("page: ")), story);
     }

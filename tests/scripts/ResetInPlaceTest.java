@@ -118,7 +118,7 @@ class ResetInPlaceTest {
         World waiting = cilium(newCilium(200), World.Volume::detached);
         World world = created(waiting, "cilium", 2, NUMBER);
         world = world.plus(sets(waiting, 3, 4, 100)).plus(sets(newCilium(200), 0));
-        world = backedUp(world, "cilium", hasBackup ? 5 : 300);
+        world = hasBackup ? backedUp(world, "cilium", 5) : world;
         for (World each : List.of(world, byDlm(world))) {
             try (Cloud cloud = start(each)) {
                 Harness.Ran ran = run(cloud, "verify-snapshots" + STORE);
