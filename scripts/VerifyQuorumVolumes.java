@@ -101,7 +101,7 @@ public final class VerifyQuorumVolumes extends ReportingCommand {
         List<ClusterState> states = read(ops, stateStore);
         List<EtcdCluster> all = new ArrayList<>();
         for (ClusterState state : states) {
-            ops.report().about(state.cluster(), () -> all.addAll(check(ops, state)));
+            ops.report().about(state.cluster(), "", () -> all.addAll(check(ops, state)));
         }
 
         QuorumSummary summary = new QuorumSummary(states, all);

@@ -173,7 +173,7 @@ public final class VerifySnapshots extends ReportingCommand {
         Survey survey = Survey.read(ops, maxAge, stores.named(ops.console().env()));
         Set<Problem> ofVolumes = checkVolumes(ops, survey);
         for (String name : survey.clusters()) {
-            ops.report().about(name, () -> check(ops, checks, survey, name));
+            ops.report().about(name, "", () -> check(ops, checks, survey, name));
         }
 
         FreshnessReport report = new FreshnessReport(ops, survey, checks.sets, ofVolumes);

@@ -279,7 +279,7 @@ public record ClusterStateLoader(
         for (String etcd : findings.keySet()) {
             report.about(cluster, etcd, () -> findings.get(etcd).forEach(this::addInThisRegion));
         }
-        report.about(cluster, () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
+        report.about(cluster, "", () -> IgnoredValues.inTags(index, cluster).forEach(report::add));
         report.status().add(statuses);
         if (index.volumes(cluster).isEmpty() && index.facts().nodes(cluster).isEmpty()) {
             report.status().addDeleted(cluster);

@@ -122,12 +122,7 @@ public class Report {
         problems.putIfAbsent(problem, SUBJECT.orElse(new Subject("", "")));
     }
 
-    /** Runs a step, all of whose problems concern this cluster. */
-    public void about(String ofCluster, Runnable step) {
-        about(ofCluster, "", step);
-    }
-
-    /** The same for one of its etcd clusters. */
+    /** Runs a step, all of whose problems concern this cluster. The etcd cluster may be empty. */
     public void about(String ofCluster, String etcd, Runnable step) {
         ScopedValue.where(SUBJECT, new Subject(ofCluster, etcd)).run(step);
     }

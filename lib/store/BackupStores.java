@@ -17,10 +17,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
-import cluster.Clusters;
 import report.Problem;
 import tags.ProblemCode;
-import cluster.QuorumJudgement;
 
 /** The option that names kops' state store, and the backup stores that etcd-manager keeps for a cluster of it. */
 public final class BackupStores {
@@ -61,16 +59,6 @@ public final class BackupStores {
         try (StateStoreReader reader = new StateStoreReader(connection, named(env))) {
             return reader.read(cluster, etcds);
         }
-    }
-
-    /** The facts with what the stores tell of one cluster: when a quorum served, and who the members are. */
-    public Clusters told(Clusters index, Connection connection, Map<String, String> env, String cluster, Consumer<Problem> notes) {
-        if (named(env).isEmpty()) {
-            return index;
-        }
-        StoreContents contents = look(connection, env, cluster, QuorumJudgement.etcds(index, cluster));
-        contents.problems().forEach(notes);
-        return contents.addTo(index);
     }
 
     /** What the cluster runs with; nothing where no state store is named. A store that cannot be read is a note. */

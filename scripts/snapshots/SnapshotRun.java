@@ -34,6 +34,7 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 
 import store.BackupStores;
+import store.StoreContents;
 
 import tags.EtcdTag;
 import tags.OwnTags;
@@ -269,8 +270,11 @@ public final class SnapshotRun {
         if (!needsStateStore(index, cluster)) {
             return index;
         }
-        return stores.told(
-                index, ops.session().connection(), ops.console().env(), cluster, report::add);
+        List<String> etcds = QuorumJudgement.etcds(index, cluster);
+        StoreContents store =
+                stores.look(ops.session().connection(), ops.console().env(), cluster, etcds);
+        store.problems().forEach(report::add);
+        return store.addTo(index);
     }
 
     /**
