@@ -133,7 +133,8 @@ final class VolumeReasons {
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
         boolean isOnStopped = !isForeign && holder.filter(Instance::isOff).isPresent();
-        if (!isReady || isOnStopped && (isAwaited(volume) || isRestoreUnderWay())) {
+
+        if (!isReady || isOnStopped && (isAwaited(volume) || dependsOnStartOrder())) {
             reasons.add(Reason.of(Code.NOT_READY));
         }
         if (isForeign) {
@@ -155,10 +156,15 @@ final class VolumeReasons {
                 .anyMatch(node -> !ledger.holds(Optional.of(node.id()), etcd));
     }
 
-    /** The order in which the stopped nodes start then decides which writes survive. */
-    private boolean isRestoreUnderWay() {
-        return ledger.tagged(etcd).stream()
-                .anyMatch(v -> !v.snapshot().isEmpty() && !VolumeUse.hasRun(facts, v));
+    /**
+     * No quorum runs, and a restored volume that was not stopped with the others may lack writes.
+     */
+    private boolean dependsOnStartOrder() {
+        boolean lacksQuorum = ledger.nodes().running() * 2 <= known.names().size();
+        return lacksQuorum
+                && ledger.tagged(etcd).stream()
+                        .filter(other -> !other.snapshot().isEmpty())
+                        .anyMatch(restored -> restored.isFree() || ledger.isHeldByNode(restored));
     }
 
     private boolean isBesideAnotherMember(Volume volume) {

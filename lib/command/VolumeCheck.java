@@ -56,8 +56,7 @@ public record VolumeCheck(Context ops, ClusterState state) {
             return problem;
         }
         return problem.withHint(
-                problem.hint()
-                        + ops.commands().howToConfirm(state.cluster(), ops.report().startedAt()));
+                problem.hint() + ops.commands().howToConfirm(state.cluster(), ops.now()));
     }
 
     /** A member that still runs is counted, but would not start again from this data. */

@@ -639,19 +639,12 @@ public final class Ec2Queries implements ClusterSearch {
         return snapshots.stream().filter(lockedSnapshots()::contains).toList();
     }
 
-    /**
-     * Every snapshot of ours that belongs to a set, of one cluster or of all (empty). There may be tens of thousands, so only
-     * the tags are kept that the record is read from.
-     */
+    /** Every snapshot of ours that belongs to a set, of one cluster or of all (empty). */
     public List<Snapshot> snapshotsOfSets(Optional<String> cluster) {
         Filter[] filters = Stream.concat(Stream.of(filter("tag-key", List.of(OwnTags.SET))),
                 cluster.stream().map(c -> filter("tag:" + OwnTags.CLUSTER, List.of(c)))).toArray(Filter[]::new);
-        return paged("describing all snapshot sets", token -> {
-            Page<Snapshot> page = snapshotPage(token, filters);
-            List<Snapshot> records = cluster.map(new EtcdSnapshots(page.items())::recordedFor).orElse(page.items())
-                    .stream().map(SnapshotRecord::only).toList();
-            return new Page<>(records, page.nextToken());
-        });
+        List<Snapshot> found = described("describing all snapshot sets", filters);
+        return cluster.map(new EtcdSnapshots(found)::recordedFor).orElse(found);
     }
 
     /**

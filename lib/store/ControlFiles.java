@@ -49,7 +49,7 @@ public final class ControlFiles {
      * a backup (v3.0.20260707, pkg/controller/restore.go). The latest backup has its own code.
      */
     private static Optional<Problem> archived(BackupStore store) {
-        ProblemCode code = ProblemCode.BACKUPS_ARCHIVED;
+
         String summary =
                 "Backups up to %s are in Glacier. etcd-manager cannot read them there, and a"
                         + " restore moves every member's data aside before it fails";
@@ -59,7 +59,9 @@ public final class ControlFiles {
                 .findFirst()
                 .map(name ->
                         Problem.warning(
-                                code, store.etcd(), summary.formatted(name), code.remedy()));
+                                ProblemCode.BACKUPS_ARCHIVED,
+                                store.etcd(),
+                                summary.formatted(name)));
     }
 
     /** The controller then returns early (etcd-manager v3.0.20260707, controller.go, run). */

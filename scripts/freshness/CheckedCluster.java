@@ -46,11 +46,10 @@ public final class CheckedCluster {
     private final Context.Scope scope;
     private final String name;
     private final Clusters index;
-    private final List<Snapshot> snapshots;
+    private final Survey survey;
     private final List<SnapshotSet> sets;
 
     private final Optional<StoreContents> store;
-    private final boolean isAfterDrill;
 
     private final List<EtcdCluster> etcds;
     private final Set<String> removed;
@@ -65,11 +64,10 @@ public final class CheckedCluster {
         Optional<ClusterState> state = Optional.ofNullable(survey.selected().get(name));
         index = state.map(ClusterState::index).orElse(survey.index());
         store = state.map(ClusterState::store).filter(contents -> !contents.url().isEmpty());
-        snapshots = survey.snapshots(name);
+        this.survey = survey;
 
-        isAfterDrill = survey.hasOnlyCopies(name) && hasVolumes();
         this.etcds = etcds;
-        sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs(survey));
+        sets = SnapshotSets.merged(survey.sets().getOrDefault(name, List.of()), runs());
         removed = scope.etcds().isEmpty() ? RemovedEtcds.of(index, name, etcds, sets) : Set.of();
     }
 
@@ -77,7 +75,7 @@ public final class CheckedCluster {
      * Only of the etcd clusters whose volumes were checked. Other tools may keep the last snapshots
      * of a removed one for ever, and those of a drill's volumes must not stand in for the copies.
      */
-    private List<SnapshotSet> runs(Survey survey) {
+    private List<SnapshotSet> runs() {
 
         return survey.runs().getOrDefault(name, List.of()).stream()
                 .map(new CurrentVolumes(etcds)::withoutReplaced)
@@ -163,6 +161,7 @@ public final class CheckedCluster {
 
     /** Whether an etcd cluster needs a recent snapshot set, even if no volume shows its members. */
     boolean needsSets(String etcd) {
+        boolean isAfterDrill = hasVolumes() && survey.hasOnlyCopies(name);
         return etcd(etcd).isPresent() || scope.cluster().isPresent() || isAfterDrill;
     }
 
@@ -192,6 +191,6 @@ public final class CheckedCluster {
 
     /** Those of our own sets. */
     List<Snapshot> snapshots() {
-        return snapshots;
+        return survey.snapshots(name);
     }
 }

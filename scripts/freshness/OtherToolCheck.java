@@ -63,7 +63,7 @@ record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsDa
     void checkTags(SnapshotSet newest, CheckedCluster cluster, Freshness ours) {
         Facts facts = cluster.index().facts();
         if (!newest.snapshots().stream().allMatch(each -> isIdentified(each, facts))) {
-            ProblemCode code = ProblemCode.SNAPSHOTS_UNTAGGED;
+
             String summary =
                     ("%s of %s: the snapshots of %s lack the volumes' tags. If the volumes are"
                                     + " deleted, no command finds these snapshots")
@@ -71,7 +71,8 @@ record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsDa
                                     newest.etcd(),
                                     newest.cluster(),
                                     SnapshotTool.inWords(newest.snapshots()));
-            Problem untagged = Problem.warning(code, newest.set(), summary);
+            Problem untagged =
+                    Problem.warning(ProblemCode.SNAPSHOTS_UNTAGGED, newest.set(), summary);
             report.add(ours.stale().isPresent() ? untagged.asError() : untagged);
         }
     }
