@@ -34,7 +34,8 @@ public record SnapshotRecord(
         Optional<String> live = isOurs(tags) ? Optional.empty() : etcdKey(tags);
         return new SnapshotRecord(
                 tag(tags, OwnTags.SET),
-                tag(tags, OwnTags.CLUSTER).or(() -> tag(tags, LiveTags.KUBERNETES_CLUSTER)).or(() -> live.flatMap(any -> otherCluster(tags))),
+                tag(tags, OwnTags.CLUSTER).or(() -> tag(tags, LiveTags.KUBERNETES_CLUSTER))
+                        .or(() -> live.flatMap(any -> otherCluster(tags))),
                 tag(tags, OwnTags.ETCD).or(() -> live.map(EtcdTag::etcdOfKey)),
                 tag(tags, OwnTags.MEMBER).or(() -> copiedMember(tags, live)),
                 members(tags, live),

@@ -42,8 +42,9 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
                                 .thenComparing(claim -> dataTime(claim, facts)));
         List<Snapshot> ofLost =
                 LeftBehind.without(facts).snapshots().values().stream()
+                        .filter(snapshot -> facts.isGone(snapshot.source()))
                         .filter(snapshot -> snapshot.startAt().isAfter(dataTime(newest, facts)))
-                        .filter(snapshot -> isOfLostVolume(snapshot, usable, etcd, facts))
+                        .filter(snapshot -> isOfEtcd(snapshot, usable, etcd, facts))
                         .toList();
         return ofLost.stream()
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id))
@@ -84,16 +85,14 @@ public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {
     }
 
     /** A snapshot without tags is known by a volume that was restored from an earlier one. */
-    private static boolean isOfLostVolume(
+    private static boolean isOfEtcd(
             Snapshot snapshot, List<Claim> usable, EtcdCluster etcd, Facts facts) {
         if (snapshot.isFailed() || SnapshotRecord.hidesItsAge(snapshot)) {
             return false;
         }
-        boolean isOfEtcd =
-                usable.stream().anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts))
-                        || etcd.membersExpected().stream()
-                                .anyMatch(name -> etcd.isOfMember(snapshot, name, facts));
-        return isOfEtcd && facts.isGone(snapshot.source());
+        return usable.stream().anyMatch(claim -> isRestoredFromSource(claim, snapshot, facts))
+                || etcd.membersExpected().stream()
+                        .anyMatch(name -> etcd.isOfMember(snapshot, name, facts));
     }
 
     private static boolean isRestoredFromSource(Claim claim, Snapshot snapshot, Facts facts) {

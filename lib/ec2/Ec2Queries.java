@@ -516,7 +516,7 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     private List<Instance> nodes(String... states) {
-        return instances("describing control-plane nodes in " + region,
+        return instances("describing instances in " + region,
                 filter("tag-key", List.of(LiveTags.ROLE_MASTER, LiveTags.ROLE_CONTROL_PLANE)),
                 filter("instance-state-name", List.of(states)));
     }

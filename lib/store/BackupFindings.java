@@ -96,8 +96,8 @@ public final class BackupFindings {
                 + " old") : setAt.map(at -> "snapshot set " + set.orElse("") + ", " + age(at, now) + " old");
         return survivor.map(member -> "the volume of member " + member + ", if that member was up until quorum was lost"
                 + copy.map(other -> ". Otherwise it is " + other).orElse("")).or(() -> copy)
-                .map(way -> Problem.note(ProblemCode.NEWEST_WAY_BACK, store.etcd(), "the most recent recovery option is " + way + laterExport(store),
-                        ProblemCode.NEWEST_WAY_BACK.remedy()));
+                .map(way -> Problem.note(ProblemCode.NEWEST_WAY_BACK, store.etcd(),
+                        "the most recent recovery option is " + way + laterExport(store), ProblemCode.NEWEST_WAY_BACK.remedy()));
     }
 
     private static String laterExport(BackupStore store) {

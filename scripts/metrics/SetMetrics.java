@@ -121,7 +121,8 @@ public final class SetMetrics {
     private String labels(Problem problem, Report report) {
         Report.Subject of = report.subjectOf(problem);
         String code = problem.code().split(":")[0];
-        return labels(of.cluster(), of.etcd()) + ",code=\"%s\",severity=\"%s\"".formatted(escaped(code), problem.isError() ? "error" : "warning");
+        return labels(of.cluster(), of.etcd())
+                + ",code=\"%s\",severity=\"%s\"".formatted(escaped(code), problem.isError() ? "error" : "warning");
     }
 
     private String labels(Freshness of) {
