@@ -276,7 +276,17 @@ final class Year {
     /** Every member gets a volume from its last snapshot with the cluster's data. */
     void restore() {
         cluster.recreateAll(this::lastGoodSnapshot);
+        oracle.lostAt().ifPresent(this::giveUpSnapshotsSince);
         oracle.dataWasRestored();
+    }
+
+    /** A restore by hand that skips later snapshots fails the check, whose hint asks for this. */
+    private void giveUpSnapshotsSince(Instant lostAt) {
+        for (World.Snapshot snapshot : cloud.snapshots(cluster.region)) {
+            if (!snapshot.startAt().isBefore(lostAt)) {
+                cloud.put(cluster.region, snapshot.tag("etcd-ops/given-up", "true"));
+            }
+        }
     }
 
     private String lastGoodSnapshot(Slot slot) {
