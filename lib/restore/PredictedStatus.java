@@ -147,6 +147,9 @@ final class PredictedStatus {
      * waiting node, which may differ from the zone of the member's other volumes.
      */
     private boolean isExpected(Reason.Code code, Volume volume) {
+        if (code == Reason.Code.NOT_READY && volume.isReadable()) {
+            return true; // A stopped node's volume now has to wait for the restored ones.
+        }
         if (code == Reason.Code.WRONG_ZONE && inWrongZone.contains(volume.id())) {
             return true;
         }

@@ -568,7 +568,11 @@ public final class TagFixes {
                     !isFixed
                             && (member.hasOnly(Code.WRONG_ZONE)
                                     || member.hasOnly(Code.TWO_MEMBERS_ONE_NODE));
-            if (!member.counted() && !isOnlyRevealed && wasUsable(etcd.etcd(), member.name())) {
+            // Tags do not cause NOT_READY: a stopped node's volume only waits for a restored one.
+            if (!member.counted()
+                    && !member.hasOnly(Code.NOT_READY)
+                    && !isOnlyRevealed
+                    && wasUsable(etcd.etcd(), member.name())) {
                 String worse = " would no longer have a usable volume: " + member.reasons();
                 fixes.keySet().forEach(id -> refuse(ProblemCode.WOULD_WORSEN, id, who + worse));
             }
