@@ -187,6 +187,18 @@ class RestoreSurvivorsTest {
         return LOST.withInstance(node, i -> i.state(state)).withVolume(MAIN_A, v -> v.attachedTo(node, "/dev/xvdu"));
     }
 
+    @Test
+    void a_restored_volume_can_be_tagged_while_the_survivor_is_on_a_stopped_node() {
+        World stopped = heldByNode("stopped");
+        World.Volume ofB = SNAPSHOTTED.volume(TruthTable.vol("main", "b"));
+        String snapshot = stopped.snapshots().stream().filter(s -> ofB.id().equals(s.volumeId())).findFirst().orElseThrow().id();
+        World.Volume restored = ofB.id(Worlds.id("vol", "restored")).fromSnapshot(snapshot).detached().untag("k8s.io/etcd/main");
+        try (RestoreFixture account = RestoreFixture.start(stopped.plus(restored))) {
+            account.harness().fixTags("--cluster", C, "--yes").mustEnd("done", 0);
+            assertEquals("b/a,b,c", account.tags().get(restored.id()).get("k8s.io/etcd/main"));
+        }
+    }
+
     static Stream<Arguments> left() {
         String ofB = LOST.snapshots().stream().filter(s -> TruthTable.vol("main", "b").equals(s.volumeId())).findFirst()
                 .orElseThrow().id();
