@@ -63,6 +63,7 @@ import scripts.retention.RetentionView;
 import scripts.retention.SnapshotPruner;
 
 import store.BackupStores;
+import store.StoreContents;
 
 import tags.ProblemCode;
 
@@ -73,7 +74,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -178,9 +178,8 @@ public final class PruneSnapshots extends ReportingCommand {
         Optional<ClusterState> state =
                 isDeletedCluster ? Optional.empty() : Optional.of(withStateStore(ops, seen));
         Facts facts = state.map(ClusterState::facts).orElseGet(() -> withAttachedNodes(ops, seen));
-        Map<String, Instant> createdAt =
-                state.map(read -> read.store().createdAt()).orElse(Map.of());
-        RetentionRules rules = rules(ops, situation, facts, snapshots, createdAt);
+        RetentionRules rules =
+                rules(ops, situation, facts, snapshots, state.map(ClusterState::store));
         Retention retention = rules.decide(ops, facts);
         view = Optional.of(new RetentionView(retention, ops.report(), isVerbose(), ops.console()));
         RetentionReport explanation = new RetentionReport(ops, retention);
@@ -267,7 +266,7 @@ public final class PruneSnapshots extends ReportingCommand {
             Situation situation,
             Facts facts,
             List<Snapshot> snapshots,
-            Map<String, Instant> createdAt) {
+            Optional<StoreContents> store) {
         keep.resolveNames(set -> ops.names().set(set, ops.namedCluster(), snapshots));
         Instant now = isDeletedCluster ? ops.report().startedAt() : ops.now();
         Set<String> unusableKeys = Set.of();
@@ -285,7 +284,7 @@ public final class PruneSnapshots extends ReportingCommand {
                 onlyCopies,
                 isUnreviewed,
                 unusableKeys,
-                createdAt,
+                store,
                 now);
     }
 

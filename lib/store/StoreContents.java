@@ -5,12 +5,11 @@ import cluster.Clusters;
 import report.Problem;
 import report.Problem.Severity;
 
-import java.time.Instant;
+import tags.ProblemCode;
+
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -56,11 +55,11 @@ public record StoreContents(
         return index.withStore(BackupStore.served(backups()), spec.members());
     }
 
-    /** By etcd cluster, when etcd-manager created it. */
-    public Map<String, Instant> createdAt() {
-        Map<String, Instant> times = new HashMap<>();
-        backups().forEach(store -> times.put(store.etcd(), store.markerFile().createdAt()));
-        return times;
+    /** Whether a named state store, or a file in it, could not be read. */
+    public boolean isUnread() {
+        return problems().stream()
+                .map(Problem::code)
+                .anyMatch(ProblemCode.STORE_UNREAD.word()::equals);
     }
 
     public boolean covers(Collection<String> etcds) {

@@ -12,6 +12,8 @@ import sets.ConfirmedData;
 import sets.SetProof;
 import sets.SnapshotSet;
 
+import store.StoreContents;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -30,7 +33,21 @@ final class EtcdRetention {
     /** A set that is not restorable may still be completed, or be all that is left of a bad day. */
     static final Duration GRACE = Duration.ofDays(1);
 
-    /** The time in which somebody must notice that new volumes lack the old data. */
+    private static final String FOR_A_WHILE =
+            "kept for " + ConfirmedData.AFTER_RESET.toDays() + " days ";
+
+    private static final SetReason OLD_VOLUMES =
+            new SetReason(
+                    "old volumes", FOR_A_WHILE + "as the last snapshot set of replaced volumes");
+    private static final SetReason BEFORE_RESET =
+            new SetReason(
+                    "old data",
+                    FOR_A_WHILE + "as the last snapshot set before etcd-manager created a cluster");
+    private static final SetReason STORE_UNREAD =
+            new SetReason(
+                    "store unread",
+                    FOR_A_WHILE
+                            + "because the state store, which would show a reset, cannot be read");
     private static final SetReason DATES_REPLACEMENT =
             new SetReason("new volumes", "only its time shows when the volumes were replaced");
 
@@ -131,8 +148,9 @@ final class EtcdRetention {
             needed.add(set.set());
         }
         for (SnapshotSet set : freshness.counts().stream().toList()) {
-            String detail = "the latest restorable snapshot set";
-            keep(set.set(), new SetReason("latest restorable", detail));
+            keep(
+                    set.set(),
+                    new SetReason("latest restorable", "the latest restorable snapshot set"));
             needed.add(set.set());
         }
         for (SnapshotSet set : only(all, Predicate.not(this::isRestorable))) {
@@ -163,29 +181,32 @@ final class EtcdRetention {
     void keepReplacedVolumes(List<Volume> current, Facts facts, Instant now) {
         for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
             for (Replacement replacement : Replacement.find(sets, current, facts)) {
-                Instant until = replacement.at().plus(ConfirmedData.AFTER_RESET);
-                if (now.isBefore(until)) {
-                    String detail =
-                            "kept for %d days as the last snapshot set of replaced volumes"
-                                    .formatted(ConfirmedData.AFTER_RESET.toDays());
-                    keep(replacement.last().set(), new SetReason("old volumes", detail));
+                if (now.isBefore(replacement.at().plus(ConfirmedData.AFTER_RESET))) {
+                    keep(replacement.last().set(), OLD_VOLUMES);
                     replacement.datedBy().ifPresent(next -> keep(next.set(), DATES_REPLACEMENT));
                 }
             }
         }
     }
 
-    /** The same holds if etcd-manager has created an empty cluster on the old volumes. */
-    void keepLastBefore(Instant createdAt, Instant now) {
-        if (now.isBefore(createdAt.plus(ConfirmedData.AFTER_RESET))) {
-            String detail =
-                    "kept for %d days as the last snapshot set before etcd-manager created a cluster"
-                            .formatted(ConfirmedData.AFTER_RESET.toDays());
-            for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
-                Replacement.before(createdAt, sets).stream()
-                        .findFirst()
-                        .ifPresent(last -> keep(last.set(), new SetReason("old data", detail)));
-            }
+    /**
+     * The same holds if etcd-manager has created an empty cluster on the old volumes. Only the
+     * state store shows when, so while it cannot be read, any recent snapshot set may be the last
+     * one with the old data.
+     */
+    void keepFromBeforeReset(StoreContents store, Instant now) {
+        Predicate<Instant> isRecent = now.minus(ConfirmedData.AFTER_RESET)::isBefore;
+        if (store.isUnread()) {
+            only(withQuorum, set -> isRecent.test(time(set)))
+                    .forEach(set -> keep(set.set(), STORE_UNREAD));
+        }
+        Optional<Instant> resetAt =
+                store.backupsOf(etcd)
+                        .map(backups -> backups.markerFile().createdAt())
+                        .filter(isRecent);
+        for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
+            resetAt.flatMap(at -> Replacement.before(at, sets).stream().findFirst())
+                    .ifPresent(last -> keep(last.set(), BEFORE_RESET));
         }
     }
 

@@ -22,6 +22,8 @@ import report.Problem;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
+import store.StoreContents;
+
 import tags.OwnTags;
 import tags.ProblemCode;
 
@@ -45,7 +47,7 @@ public final class RetentionPlanner {
      * @param judged today's etcd clusters
      * @param snapshots every snapshot with a record of the kops cluster, with all its tags
      * @param unusable KMS keys with which nothing can be made from a snapshot
-     * @param createdAt by etcd cluster, when etcd-manager created it, if the state store tells
+     * @param store empty for a deleted cluster
      */
     public record Seen(
             Facts facts,
@@ -53,7 +55,7 @@ public final class RetentionPlanner {
             List<Snapshot> snapshots,
             Protection.Holds holds,
             Set<String> unusable,
-            Map<String, Instant> createdAt) {
+            Optional<StoreContents> store) {
         /** Somebody else's copies are not ours to delete, and may go at any time. */
         public Seen {
             snapshots = snapshots.stream().filter(s -> !SnapshotRecord.isCopyByOthers(s)).toList();
@@ -187,7 +189,7 @@ public final class RetentionPlanner {
         current().forEach(etcd -> ofCurrent.putAll(etcd.restorableTimes()));
         for (EtcdRetention etcd : etcds) {
             etcd.keepByPolicy(policy, removed.contains(etcd.etcd()) ? ofCurrent : Map.of());
-            etcd.keepLastBefore(seen.createdAt.getOrDefault(etcd.etcd(), Instant.EPOCH), now);
+            seen.store.ifPresent(store -> etcd.keepFromBeforeReset(store, now));
         }
     }
 
@@ -388,16 +390,16 @@ public final class RetentionPlanner {
     }
 
     private static Map<String, List<Snapshot>> bySet(List<Snapshot> snapshots) {
-        List<Snapshot> newestFirst = new ArrayList<>(snapshots);
-        newestFirst.sort(
-                Comparator.comparing(Snapshot::startAt).reversed().thenComparing(Snapshot::id));
-        Map<String, List<Snapshot>> sets = new LinkedHashMap<>();
-        for (Snapshot snapshot : newestFirst) {
-            Optional<String> set = snapshot.record().set();
-            if (set.isPresent()) {
-                sets.computeIfAbsent(set.get(), name -> new ArrayList<>()).add(snapshot);
-            }
-        }
-        return sets;
+        return snapshots.stream()
+                .filter(snapshot -> snapshot.record().set().isPresent())
+                .sorted(
+                        Comparator.comparing(Snapshot::startAt)
+                                .reversed()
+                                .thenComparing(Snapshot::id))
+                .collect(
+                        Collectors.groupingBy(
+                                snapshot -> snapshot.record().set().orElseThrow(),
+                                LinkedHashMap::new,
+                                Collectors.toList()));
     }
 }

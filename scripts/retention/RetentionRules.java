@@ -15,13 +15,14 @@ import inventory.Protection;
 
 import report.Problem;
 
+import store.StoreContents;
+
 import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,7 +31,7 @@ import java.util.Set;
  *
  * @param isUnreviewed whether --yes was given without --plan
  * @param unusableKeys the KMS keys with which no volume can be created
- * @param createdAt by etcd cluster, when etcd-manager created it, if the state store tells
+ * @param store empty for a deleted cluster
  * @param now the time of every decision, so that a long run does not change its own plan
  */
 public record RetentionRules(
@@ -41,7 +42,7 @@ public record RetentionRules(
         boolean onlyCopies,
         boolean isUnreviewed,
         Set<String> unusableKeys,
-        Map<String, Instant> createdAt,
+        Optional<StoreContents> store,
         Instant now) {
 
     /** Where the cluster runs. That decides when nothing may be deleted at all. */
@@ -68,7 +69,7 @@ public record RetentionRules(
         Protection.Holds holds =
                 new Protection.Holds(queries.lockedSnapshots(), ops.loader().imagesOf(snapshots));
         RetentionPlanner.Seen seen =
-                new RetentionPlanner.Seen(facts, etcds, snapshots, holds, unusableKeys, createdAt);
+                new RetentionPlanner.Seen(facts, etcds, snapshots, holds, unusableKeys, store);
 
         boolean keepsOriginals = onlyCopies || situation == Situation.BACKUP_REGION;
         RetentionPlanner planner = new RetentionPlanner(policy, cluster, seen, keepsOriginals, now);

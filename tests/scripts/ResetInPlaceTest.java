@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Cloud;
+import practice.Fault;
 import practice.StateStore;
 import practice.World;
 import practice.Worlds;
@@ -179,6 +180,16 @@ class ResetInPlaceTest {
         World world = created(WITH_CILIUM, "main", hours, NUMBER);
         try (Cloud cloud = start(world.plus(sets(world, 0, 1, 100, 1000, 1001)))) {
             assertEquals(deleted, prune(cloud, "--keep-last 2" + STORE));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ListObjectsV2", "GetObject"})
+    void an_unreadable_state_store_does_not_cost_the_last_set_from_before(String call) {
+        World world = created(WITH_CILIUM, "main", 50, NUMBER);
+        try (Cloud cloud = start(world.plus(sets(world, 0, 1, 2, 100, 719, 721)))) {
+            cloud.fault(Fault.next(99, call, Fault.Kind.DENIED));
+            assertEquals("h721", prune(cloud, "--keep-last 2" + STORE));
         }
     }
 }
