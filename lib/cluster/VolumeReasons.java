@@ -157,13 +157,15 @@ final class VolumeReasons {
     }
 
     /**
-     * No quorum runs, and a restored volume that was not stopped with the others may lack writes.
+     * No quorum runs, and a recently restored volume that was not stopped with the others may lack
+     * writes.
      */
     private boolean dependsOnStartOrder() {
         boolean lacksQuorum = ledger.nodes().running() * 2 <= known.names().size();
         return lacksQuorum
                 && ledger.tagged(etcd).stream()
-                        .filter(other -> !other.snapshot().isEmpty())
+                        .filter(other ->
+                                !other.snapshot().isEmpty() && !VolumeUse.hasSettled(facts, other))
                         .anyMatch(restored -> restored.isFree() || ledger.isHeldByNode(restored));
     }
 

@@ -192,7 +192,9 @@ class RestoreSurvivorsTest {
         World stopped = heldByNode("stopped");
         World.Volume ofB = SNAPSHOTTED.volume(TruthTable.vol("main", "b"));
         String snapshot = stopped.snapshots().stream().filter(s -> ofB.id().equals(s.volumeId())).findFirst().orElseThrow().id();
-        World.Volume restored = ofB.id(Worlds.id("vol", "restored")).fromSnapshot(snapshot).detached().untag("k8s.io/etcd/main");
+        Instant later = stopped.snapshots().stream().map(World.Snapshot::startAt).max(Instant::compareTo).orElseThrow().plusSeconds(1);
+        World.Volume restored = ofB.id(Worlds.id("vol", "restored")).fromSnapshot(snapshot).createdAt(later).detached()
+                .untag("k8s.io/etcd/main");
         try (RestoreFixture account = RestoreFixture.start(stopped.plus(restored))) {
             account.harness().fixTags("--cluster", C, "--yes").mustEnd("done", 0);
             assertEquals("b/a,b,c", account.tags().get(restored.id()).get("k8s.io/etcd/main"));
