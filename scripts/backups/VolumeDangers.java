@@ -120,7 +120,9 @@ public record VolumeDangers(Clusters index, Context ops) {
                                 etcd.etcd(),
                                 etcd.cluster(),
                                 TimeText.minute(at),
-                                old.isEmpty() ? "gone" : old.getFirst().set());
+                                old.isEmpty()
+                                        ? "not in this region, if there was one"
+                                        : old.getFirst().set());
         String ifLost = "check your objects. If they are gone, see " + runbook;
         new ResetAdvice(ops, etcd.cluster()).report(summary, ifLost, old);
     }
