@@ -7,6 +7,7 @@ import report.Problem.Severity;
 
 import tags.ProblemCode;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,11 +56,21 @@ public record StoreContents(
         return index.withStore(BackupStore.served(backups()), spec.members());
     }
 
-    /** Whether a named state store, or a file in it, could not be read. */
-    public boolean isUnread() {
-        return problems().stream()
-                .map(Problem::code)
-                .anyMatch(ProblemCode.STORE_UNREAD.word()::equals);
+    /**
+     * The latest time at which etcd-manager may have created this etcd cluster empty. It is {@link
+     * Instant#MAX} if the file that would tell is missing or unread, and in 1970 without a state
+     * store.
+     */
+    public Instant latestReset(String etcd) {
+        if (problems().stream().anyMatch(problem -> problem.is(ProblemCode.STORE_UNREAD))) {
+            return Instant.MAX;
+        }
+        return backupsOf(etcd)
+                .map(store ->
+                        store.marker() == BackupStore.Marker.MISSING
+                                ? Instant.MAX
+                                : store.markerFile().createdAt())
+                .orElse(Instant.EPOCH);
     }
 
     public boolean covers(Collection<String> etcds) {

@@ -130,7 +130,7 @@ public enum ProblemCode implements ReportCode {
             "keep the configured version (see runbooks/manual-restore.md, After an etcd upgrade)"),
     BACKUPS("the contents of etcd-manager's backup store", ""),
     NEWEST_WAY_BACK("which recovery option has the newest data", "see runbooks/manual-restore.md, Diagnosis"),
-    STORE_UNREAD("etcd-manager's backup store was not checked: it is unreadable, or the state store lacks the cluster",
+    STORE_UNREAD("etcd-manager's backup store was not checked: it is unreadable, or the state store lacks the cluster. prune-snapshots then keeps the snapshot sets of the last 30 days",
             "allow s3:ListBucket and s3:GetObject, or specify another state store: --state-store s3://BUCKET"),
     STORE_NOT_SET("the configuration file of kops names a state store, which is not used",
             "specify it: --state-store s3://BUCKET"),

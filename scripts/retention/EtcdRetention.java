@@ -12,8 +12,6 @@ import sets.ConfirmedData;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-import store.StoreContents;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -41,13 +38,9 @@ final class EtcdRetention {
                     "old volumes", FOR_A_WHILE + "as the last snapshot set of replaced volumes");
     private static final SetReason BEFORE_RESET =
             new SetReason(
-                    "old data",
-                    FOR_A_WHILE + "as the last snapshot set before etcd-manager created a cluster");
-    private static final SetReason STORE_UNREAD =
-            new SetReason(
-                    "store unread",
+                    "possible reset",
                     FOR_A_WHILE
-                            + "because the state store, which would show a reset, cannot be read");
+                            + "because etcd-manager may have emptied the cluster since: its etcd-cluster-created file is newer, missing or unreadable");
     private static final SetReason DATES_REPLACEMENT =
             new SetReason("new volumes", "only its time shows when the volumes were replaced");
 
@@ -190,23 +183,22 @@ final class EtcdRetention {
     }
 
     /**
-     * The same holds if etcd-manager has created an empty cluster on the old volumes. Only the
-     * state store shows when, so while it cannot be read, any recent snapshot set may be the last
-     * one with the old data.
+     * The same holds if etcd-manager has created an empty cluster on the old volumes. That may have
+     * happened more than once, so any snapshot set of the last 30 days, or the one before them, may
+     * be the last with the old data.
      */
-    void keepFromBeforeReset(StoreContents store, Instant now) {
-        Predicate<Instant> isRecent = now.minus(ConfirmedData.AFTER_RESET)::isBefore;
-        if (store.isUnread()) {
-            only(withQuorum, set -> isRecent.test(time(set)))
-                    .forEach(set -> keep(set.set(), STORE_UNREAD));
+    void keepBefore(Instant latestReset, Instant now) {
+        Instant since = now.minus(ConfirmedData.AFTER_RESET);
+        if (latestReset.isBefore(since)) {
+            return;
         }
-        Optional<Instant> resetAt =
-                store.backupsOf(etcd)
-                        .map(backups -> backups.markerFile().createdAt())
-                        .filter(isRecent);
         for (List<SnapshotSet> sets : List.of(restorable, withQuorum)) {
-            resetAt.flatMap(at -> Replacement.before(at, sets).stream().findFirst())
-                    .ifPresent(last -> keep(last.set(), BEFORE_RESET));
+            for (SnapshotSet set : Replacement.before(latestReset, sets)) {
+                keep(set.set(), BEFORE_RESET);
+                if (time(set).isBefore(since)) {
+                    break;
+                }
+            }
         }
     }
 

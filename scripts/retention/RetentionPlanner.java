@@ -186,10 +186,12 @@ public final class RetentionPlanner {
 
     private void applyPolicy() {
         Map<String, Instant> ofCurrent = new LinkedHashMap<>();
-        current().forEach(etcd -> ofCurrent.putAll(etcd.restorableTimes()));
+        for (EtcdRetention etcd : current()) {
+            ofCurrent.putAll(etcd.restorableTimes());
+            seen.store.ifPresent(store -> etcd.keepBefore(store.latestReset(etcd.etcd()), now));
+        }
         for (EtcdRetention etcd : etcds) {
             etcd.keepByPolicy(policy, removed.contains(etcd.etcd()) ? ofCurrent : Map.of());
-            seen.store.ifPresent(store -> etcd.keepFromBeforeReset(store, now));
         }
     }
 

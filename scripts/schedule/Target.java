@@ -16,10 +16,14 @@ import java.util.TreeMap;
  * @param stateStore the URL of the kops state store; empty if unknown
  */
 public record Target(String cluster, String region, String stateStore) {
-    /** A job in the second region has no state store, so that it fails only for its copies. */
+    /**
+     * The check in the second region has no state store, so that it fails only for its copies.
+     * Pruning needs it there too, to keep the copies from before a reset.
+     */
     Target of(Job job) {
         List<String> other = job.options().getOrDefault("--region", List.of());
-        return other.isEmpty() ? this : new Target(cluster, other.get(0), "");
+        String store = job.command().equals("prune-snapshots") ? stateStore : "";
+        return other.isEmpty() ? this : new Target(cluster, other.get(0), store);
     }
 
     /** The variables through which a command finds the region and the state store. */

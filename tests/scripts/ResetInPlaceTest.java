@@ -187,9 +187,26 @@ class ResetInPlaceTest {
     @ValueSource(strings = {"ListObjectsV2", "GetObject"})
     void an_unreadable_state_store_does_not_cost_the_last_set_from_before(String call) {
         World world = created(WITH_CILIUM, "main", 50, NUMBER);
-        try (Cloud cloud = start(world.plus(sets(world, 0, 1, 2, 100, 719, 721)))) {
+        try (Cloud cloud = start(world.plus(sets(world, 0, 1, 2, 100, 719, 730, 731)))) {
             cloud.fault(Fault.next(99, call, Fault.Kind.DENIED));
-            assertEquals("h721", prune(cloud, "--keep-last 2" + STORE));
+            assertEquals("h731", prune(cloud, "--keep-last 2" + STORE));
+        }
+    }
+
+    @Test
+    void neither_does_a_file_that_is_missing_again() {
+        String file = StateStore.backups(Worlds.CLUSTER, "main") + "/control/etcd-cluster-created";
+        World world = created(WITH_CILIUM, "main", 50, NUMBER).withoutObjects(file);
+        try (Cloud cloud = start(world.plus(sets(world, 0, 1, 2, 100, 730, 731)))) {
+            assertEquals("h731", prune(cloud, "--keep-last 2" + STORE));
+        }
+    }
+
+    @Test
+    void a_second_reset_does_not_cost_the_sets_from_before_the_first() {
+        World world = created(WITH_CILIUM, "main", 5, NUMBER);
+        try (Cloud cloud = start(world.plus(sets(world, 0, 1, 2, 6, 100)))) {
+            assertEquals("h2", prune(cloud, "--keep-last 2" + STORE));
         }
     }
 }

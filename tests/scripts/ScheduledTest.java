@@ -139,6 +139,7 @@ class ScheduledTest {
                     cloud.policy(resources.at("/" + role + "/Properties/Policies/0/PolicyDocument").toString());
                     boolean hasStore = resources.get(target.at("/Arn/Fn::GetAtt/0").asString())
                             .at("/Properties/Environment/Variables").has("KOPS_STATE_STORE");
+                    assertTrue(hasStore || !role.contains("Prune"), role + " must see a reset, also to keep the copies");
                     LambdaRuntime.Answer answer = (hasStore ? lambda : withoutStore).invoke(target.get("Input").asString()
                             .replace("<aws.scheduler.scheduled-time>", "2026-12-18T10:00:00Z"));
                     assertTrue(!answer.isError(), () -> answer + cloud.journal().toString());
