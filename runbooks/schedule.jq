@@ -233,7 +233,7 @@ def as_of_0_8_0:
         (del(.AlarmName, .OKActions, .WarmUpConfiguration)
         + {EvaluationPeriods: 3, DatapointsToAlarm: 1, TreatMissingData: "missing", InsufficientDataActions: .AlarmActions}
         | .Period -= (if .Period > 86400 then 3600 else 900 end)
-        | .AlarmDescription[] |= sub(" \\(runbooks/\\S+\\)"; ""));
+        | .AlarmDescription[] |= gsub(" \\(runbooks/\\S+\\)|(?<=only-copies) --state-store \\S+"; ""));
 
 # The same from 0.8.0 to 0.7.1.
 def as_of_0_7_1:
@@ -282,6 +282,13 @@ def reverted($unedited; $new):
     elif all(., $new; type == "array") and any(., $new; length > 2) and sort != ($new | sort) then {path: [], was: (. - $new), becomes: ($new - .)}
     else {path: [], was: ., becomes: $new} end;
 
+def shown: if IN(null, "", []) then "(none)" else tojson | if length > 300 then .[:300] + "..." else . end end;
+
+def line_of_edit: "  \(.path | join(".")): \(.was | shown) -> \(.becomes | shown)";
+
+# Since 0.9.0, prune-copies has the state store, and may read it.
+def adds_store: line_of_edit | test("(?i)prune-?copies.*\\(none\\) -> .*s3:");
+
 def edits($unedited_text; $new_text):
     (jobs("deployed") | origin) as $origin | ($origin.version | IN(null, "0.8.0")) as $is_old | tree as $deployed
     | def generated: tree | if $is_old then with_successors($deployed) else . end;
@@ -290,12 +297,8 @@ def edits($unedited_text; $new_text):
     ($new_text | generated) as $new
     | $deployed | replaced_by($new) | compared
     | reverted($unedited_text | generated | as_released | compared; $new | compared)
-    | select($is_old and is_replaced | not)
+    | select($is_old and (is_replaced or adds_store) | not)
     | select($origin.recorded or ("\(.path | join(".")): \(.was | tojson)" | test(before_0_7_1) | not));
-
-def shown: if IN(null, "", []) then "(none)" else tojson | if length > 300 then .[:300] + "..." else . end end;
-
-def line_of_edit: "  \(.path | join(".")): \(.was | shown) -> \(.becomes | shown)";
 
 def is_of_installation: .path[1] == "Environment" and (.path[2] | IN(of_installation));
 
