@@ -301,8 +301,16 @@ public final class PruneSnapshots extends ReportingCommand {
         Lookout lookout = new Lookout(ops.session().queries(), facts, Set.of());
         Ec2Writer writer = new Ec2Writer(ops.session().connection());
         SnapshotPruner pruner = new SnapshotPruner(plan.changes(), lookout, writer);
-        Optional<Duration> limit = Optional.ofNullable(timeout);
-        Recheck recheck = new Recheck(ops, lookout, pruner, facts, retention, rules, limit);
+
+        Recheck recheck =
+                new Recheck(
+                        ops,
+                        lookout,
+                        pruner,
+                        facts,
+                        retention,
+                        rules,
+                        Optional.ofNullable(timeout));
         boolean reportsVolumes =
                 switch (rules.situation()) {
                     case LIVE_CLUSTER -> true;

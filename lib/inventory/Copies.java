@@ -18,12 +18,8 @@ import java.util.Optional;
 public final class Copies {
     private Copies() {}
 
-    public static boolean isCopy(Snapshot snapshot) {
-        return SnapshotRecord.isCopy(snapshot);
-    }
-
     public static boolean isCopy(SnapshotSet set) {
-        return set.snapshots().stream().allMatch(Copies::isCopy);
+        return set.snapshots().stream().allMatch(SnapshotRecord::isCopy);
     }
 
     /**
@@ -32,8 +28,10 @@ public final class Copies {
      */
     public static Optional<Snapshot> newestIfCopy(List<Snapshot> ofCluster) {
         return ofCluster.stream()
-                .max(Comparator.comparing(Snapshot::startAt).thenComparing(s -> !isCopy(s)))
-                .filter(Copies::isCopy);
+                .max(
+                        Comparator.comparing(Snapshot::startAt)
+                                .thenComparing(s -> !SnapshotRecord.isCopy(s)))
+                .filter(SnapshotRecord::isCopy);
     }
 
     /**
@@ -48,7 +46,8 @@ public final class Copies {
 
     /** Whether it was snapshotted in this region, as a schedule does after a failover. */
     public static boolean hasOwnSnapshot(Volume volume, List<Snapshot> ofCluster) {
-        return ofCluster.stream().anyMatch(s -> !isCopy(s) && s.volume().equals(volume.id()));
+        return ofCluster.stream()
+                .anyMatch(s -> !SnapshotRecord.isCopy(s) && s.volume().equals(volume.id()));
     }
 
     public static Optional<String> sourceRegion(Snapshot copy) {

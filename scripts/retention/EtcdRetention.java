@@ -30,17 +30,13 @@ final class EtcdRetention {
     /** A set that is not restorable may still be completed, or be all that is left of a bad day. */
     static final Duration GRACE = Duration.ofDays(1);
 
-    private static final String FOR_A_WHILE =
-            "kept for " + ConfirmedData.AFTER_RESET.toDays() + " days ";
-
     private static final SetReason OLD_VOLUMES =
             new SetReason(
-                    "old volumes", FOR_A_WHILE + "as the last snapshot set of replaced volumes");
+                    "old volumes", "kept for 30 days as the last snapshot set of replaced volumes");
     private static final SetReason BEFORE_RESET =
             new SetReason(
                     "possible reset",
-                    FOR_A_WHILE
-                            + "because etcd-manager may have emptied the cluster since: its etcd-cluster-created file is newer, missing or unreadable");
+                    "kept for 30 days because etcd-manager may have emptied the cluster since: its etcd-cluster-created file is newer, missing or unreadable");
     private static final SetReason DATES_REPLACEMENT =
             new SetReason("new volumes", "only its time shows when the volumes were replaced");
 

@@ -3,8 +3,6 @@ package scripts.retention;
 import account.Snapshot;
 import account.SnapshotRecord;
 
-import inventory.Copies;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +24,7 @@ final class FailedSnapshots {
     static List<Snapshot> toDelete(List<Snapshot> ofKeptSets, Instant now) {
         List<Snapshot> failed =
                 ofKeptSets.stream()
-                        .filter(each -> each.isFailed() && !Copies.isCopy(each))
+                        .filter(each -> each.isFailed() && !SnapshotRecord.isCopy(each))
                         .filter(each -> each.startAt().plus(EtcdRetention.GRACE).isBefore(now))
                         .toList();
         Map<String, Long> perVolume =

@@ -244,7 +244,7 @@ public final class RetentionPlanner {
         if (policy.named().contains(set)) {
             protections.add(new SetReason("--keep-set", "listed in --keep-set"));
         }
-        if (onlyCopies && !sets.get(set).stream().allMatch(Copies::isCopy)) {
+        if (onlyCopies && !sets.get(set).stream().allMatch(SnapshotRecord::isCopy)) {
             protections.add(new SetReason("not a copy", "it is not a copy"));
         }
         return protections;
@@ -373,7 +373,7 @@ public final class RetentionPlanner {
     private void keepAllAfterRestore(Map<String, List<SetReason>> reasons) {
         Instant latestCopy =
                 Times.latest(
-                                seen.snapshots.stream().filter(Copies::isCopy).toList(),
+                                seen.snapshots.stream().filter(SnapshotRecord::isCopy).toList(),
                                 Snapshot::startAt)
                         .orElse(Instant.MIN);
         Optional<Volume> restored =

@@ -52,9 +52,7 @@ public record Target(String cluster, String region, String stateStore) {
         for (Job job : jobs) {
             Map<String, List<String>> options = job.options();
             Target own = of(job);
-            if (!own.stateStore.isEmpty()) {
-                options.put("--state-store", List.of(stateStore));
-            }
+            options.put("--state-store", List.of(own.stateStore));
             String where = own.region.isEmpty() ? "*" : own.region;
             tasks.add(new Task(job.command(), where, cluster, options));
         }
