@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What speaks against one volume of an etcd cluster: its tags, its place and its state. */
 final class VolumeReasons {
@@ -84,10 +85,8 @@ final class VolumeReasons {
     }
 
     private boolean disagrees(EtcdTag tag) {
-        if (known.known() == Known.DISPUTED) {
-            return true;
-        }
-        return known.areProven() && !known.names().equals(tag.members());
+        return known.known() == Known.DISPUTED
+                || known.areProven() && !known.names().equals(tag.members());
     }
 
     private List<Reason> ofOtherTags(Volume volume, String member) {
@@ -99,8 +98,10 @@ final class VolumeReasons {
             if (name.equals(key) || volume.hasTag(name, value)) {
                 return;
             }
-            boolean isThere = volume.tag(name).isPresent();
-            reasons.add(Reason.of(isThere ? Code.TAG_WRONG_VALUE : Code.TAG_MISSING, name));
+            reasons.add(
+                    Reason.of(
+                            volume.tag(name).isPresent() ? Code.TAG_WRONG_VALUE : Code.TAG_MISSING,
+                            name));
         });
         if (namesAnotherCluster(volume)) {
             reasons.add(Reason.of(Code.FOREIGN_CLUSTER));
@@ -132,9 +133,12 @@ final class VolumeReasons {
 
         boolean isReady =
                 volume.state().equals("available") || volume.state().equals("in-use") && isAttached;
-        boolean isOnStopped = !isForeign && holder.filter(Instance::isOff).isPresent();
+        boolean isHeldUp =
+                holder.filter(Instance::isOff)
+                        .filter(stopped -> isAwaited(volume) || dependsOnStartOrder(stopped))
+                        .isPresent();
 
-        if (!isReady || isOnStopped && (isAwaited(volume) || dependsOnStartOrder())) {
+        if (!isReady || isHeldUp && !isForeign) {
             reasons.add(Reason.of(Code.NOT_READY));
         }
         if (isForeign) {
@@ -157,16 +161,17 @@ final class VolumeReasons {
     }
 
     /**
-     * No quorum runs, and a recently restored volume that was not stopped with the others may lack
-     * writes.
+     * No quorum runs, and a restored volume may lack writes that the stopped node has. That is
+     * ruled out if the restored one was already in place when that node last started.
      */
-    private boolean dependsOnStartOrder() {
+    private boolean dependsOnStartOrder(Instance stopped) {
         boolean lacksQuorum = ledger.nodes().running() * 2 <= known.names().size();
         return lacksQuorum
                 && ledger.tagged(etcd).stream()
-                        .filter(other ->
-                                !other.snapshot().isEmpty() && !VolumeUse.hasSettled(facts, other))
-                        .anyMatch(restored -> restored.isFree() || ledger.isHeldByNode(restored));
+                        .filter(other -> !other.snapshot().isEmpty())
+                        .filter(restored -> restored.isFree() || ledger.isHeldByNode(restored))
+                        .anyMatch(restored ->
+                                restored.attachedAt().filter(stopped::wasStartedAfter).isEmpty());
     }
 
     private boolean isBesideAnotherMember(Volume volume) {
@@ -185,9 +190,8 @@ final class VolumeReasons {
         if (facts.troubles().containsKey(volume.kmsKey())) {
             reasons.add(Reason.of(Code.KEY_UNUSABLE));
         }
-        if (facts.isKnown(volume, Content.Kind.UNFIT)
-                || facts.isKnown(volume, Content.Kind.MISTAGGED)
-                || facts.isKnown(volume, Content.Kind.RUINED)) {
+        if (Stream.of(Content.Kind.UNFIT, Content.Kind.MISTAGGED, Content.Kind.RUINED)
+                .anyMatch(kind -> facts.isKnown(volume, kind))) {
             reasons.add(Reason.of(Code.DATA_UNFIT));
         }
         return reasons;

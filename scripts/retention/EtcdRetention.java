@@ -144,8 +144,11 @@ final class EtcdRetention {
         }
         for (SnapshotSet set : only(all, Predicate.not(this::isRestorable))) {
             if (restorable.size() < ALWAYS) {
-                String detail = "fewer than " + ALWAYS + " snapshot sets are restorable";
-                keep(set.set(), new SetReason("too few restorable", detail));
+                keep(
+                        set.set(),
+                        new SetReason(
+                                "too few restorable",
+                                "fewer than " + ALWAYS + " snapshot sets are restorable"));
             } else if (!set.isMarked() && time(set).plus(GRACE).isAfter(time(restorable.get(0)))) {
                 String detail =
                         "not restorable, but less than a day older than the latest restorable"
