@@ -29,7 +29,11 @@ public enum CopyOrder {
         if (own != CANNOT_TELL) {
             return own;
         }
-        return one.included().map(base -> of(base, other)).filter(CopyOrder::isYes).orElse(own);
+        return one.included()
+                .map(base -> of(base, other))
+                .filter(CopyOrder::isYes)
+                .or(() -> other.included().map(base -> of(one, base)).filter(LACKS::equals))
+                .orElse(own);
     }
 
     private static CopyOrder compare(Position one, Position other) {
@@ -62,7 +66,8 @@ public enum CopyOrder {
 
     /**
      * Whether it is the better default: it has all the other's writes and more, or else it was
-     * written last. If neither is preferred and neither includes the other, there is no default.
+     * written last, or else only the other is known to lack writes. If neither is preferred and
+     * neither includes the other, there is no default.
      */
     public static boolean isPreferred(Position one, Position other) {
         if (includes(one, other) || includes(other, one)) {
@@ -71,7 +76,10 @@ public enum CopyOrder {
         if (isWrittenLater(one, other) || isWrittenLater(other, one)) {
             return isWrittenLater(one, other);
         }
-        return includesCommitted(one, other) && !includesCommitted(other, one);
+        if (includesCommitted(one, other) != includesCommitted(other, one)) {
+            return includesCommitted(one, other);
+        }
+        return of(other, one) == LACKS && of(one, other) != LACKS;
     }
 
     /** Not a sort, because the order is partial. Copies without a preference keep their order. */

@@ -43,6 +43,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
@@ -76,6 +77,8 @@ public record EtcdData(
     private static final int TERM = 2;
     private static final String LEASES = "/registry/leases/renewed/";
     private static final String NAMESPACE = "kube-system ";
+    private static final String ROTATION = "/rotation/";
+    private static final String SHORT_LIVED = "/short-lived/";
 
     public EtcdData(
             String etcd, String token, String member, List<String> members, List<String> keys) {
@@ -90,6 +93,21 @@ public record EtcdData(
     /** A key whose value is a Lease, so that the data shows the time of this write. */
     public static String lease(Instant renewedAt) {
         return LEASES + renewedAt.getEpochSecond();
+    }
+
+    /** A key whose entry begins a new WAL file. The database is compacted up to it. */
+    public static String rotation(int number) {
+        return ROTATION + number;
+    }
+
+    /** An object of which the next compaction leaves no record. */
+    public static String shortLived(int number) {
+        return SHORT_LIVED + number;
+    }
+
+    /** Whether a copy that lacks this key has lost a write. */
+    public static boolean lasts(String key) {
+        return !key.startsWith(SHORT_LIVED);
     }
 
     /** When the kube-system among these keys was created. */
@@ -198,7 +216,10 @@ public record EtcdData(
         Files.write(
                 Files.createDirectories(folder.resolve("member/snap")).resolve("db"),
                 damaged.contains(Part.DATABASE) ? noise() : database);
-        Files.write(Files.createDirectories(folder.resolve("member/wal")).resolve(SEGMENT), wal());
+        Path wal = Files.createDirectories(folder.resolve("member/wal"));
+        for (Map.Entry<String, byte[]> file : walFiles().entrySet()) {
+            Files.write(wal.resolve(file.getKey()), file.getValue());
+        }
     }
 
     private static byte[] noise() {
@@ -207,26 +228,52 @@ public record EtcdData(
         return bytes;
     }
 
-    byte[] wal() {
+    /** By name, oldest first. None is purged. */
+    NavigableMap<String, byte[]> walFiles() {
+        NavigableMap<String, byte[]> files = new TreeMap<>();
+        CRC32C sum = new CRC32C();
+        int first = 1;
+        for (int next = 2; next <= keys.size(); next++) {
+            if (keys.get(next - 1).startsWith(ROTATION)) {
+                files.put(walName(files.size(), first), walFile(sum, first, next - 1));
+                first = next;
+            }
+        }
+        files.put(walName(files.size(), first), walFile(sum, first, keys.size()));
+        return files;
+    }
+
+    private static String walName(int sequence, int first) {
+        return sequence == 0 ? SEGMENT : "%016x-%016x.wal".formatted(sequence, first);
+    }
+
+    /**
+     * @param sum of the earlier files, which a later one continues
+     */
+    private byte[] walFile(CRC32C sum, int first, int last) {
         if (damaged.contains(Part.WAL)) {
             return noise();
         }
         ByteBuffer file = ByteBuffer.allocate(PAGE).order(ByteOrder.LITTLE_ENDIAN);
-        CRC32C sum = new CRC32C();
         BiConsumer<Integer, ByteString> append =
                 (type, data) -> {
                     sum.update(data.toByteArray());
                     ByteString record = message(type, sum.getValue(), data);
                     file.putLong(record.size()).put(record.toByteArray());
                 };
+        if (first > 1) {
+            append.accept(LogRecords.CRC, ByteString.EMPTY);
+        }
         append.accept(LogRecords.METADATA, message(id(), clusterId()));
-        append.accept(LogRecords.SNAPSHOT, message(0, 0));
-        for (int index = 1; index <= keys.size(); index++) {
+        if (first == 1) {
+            append.accept(LogRecords.SNAPSHOT, message(0, 0));
+        }
+        for (int index = first; index <= last; index++) {
             append.accept(
                     LogRecords.ENTRY,
                     message(0, TERM, index, message(0, 0, 0, putOf(keys.get(index - 1)))));
         }
-        append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, keys.size() - 1)));
+        append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, last - 1)));
         return file.array();
     }
 
@@ -236,6 +283,7 @@ public record EtcdData(
      */
     static List<String> replay(Path folder) throws IOException {
         List<String> keys = new ArrayList<>(keysIn(MemberFiles.database(folder)));
+        long applied = Revisions.verify(MemberFiles.database(folder)).applied();
         NavigableMap<Long, String> logged = new TreeMap<>();
         try (ImageFile file = new ImageFile(folder.resolve("data/member/wal/" + SEGMENT))) {
             new LogRecords(
@@ -248,10 +296,9 @@ public record EtcdData(
                                                     new Message(
                                                             new Message(record.bytes(4))
                                                                     .bytes(4))));
-                                } else if (type == LogRecords.STATE
-                                        && record.number(3) > keys.size()) {
+                                } else if (type == LogRecords.STATE && record.number(3) > applied) {
                                     keys.addAll(
-                                            logged.subMap(keys.size() + 1L, record.number(3) + 1)
+                                            logged.subMap(applied + 1, record.number(3) + 1)
                                                     .values());
                                 }
                             })
@@ -317,8 +364,8 @@ public record EtcdData(
             if (bump.added > 0 && n == Math.min(bump.keys, keys.size())) {
                 records.put(recordName(bump.added + n + 1), ByteString.EMPTY);
             }
-            if (n < keys.size()) {
-                long revision = n + 2 + (n >= bump.keys ? bump.added : 0);
+            if (n < keys.size() && (lasts(keys.get(n)) || n > lastRotation())) {
+                long revision = revisionOf(n);
                 String key = keys.get(n);
                 records.put(
                         recordName(revision),
@@ -326,6 +373,18 @@ public record EtcdData(
             }
         }
         return records;
+    }
+
+    private long revisionOf(int position) {
+        return position + 2 + (position >= bump.keys ? bump.added : 0);
+    }
+
+    /** Its position among the keys; -1 without one. */
+    private int lastRotation() {
+        return IntStream.range(0, keys.size())
+                .filter(n -> keys.get(n).startsWith(ROTATION))
+                .max()
+                .orElse(-1);
     }
 
     private static ByteString recordName(long revision) {
@@ -342,7 +401,15 @@ public record EtcdData(
                         text(Long.toHexString(of(name).id())),
                         text(member.formatted(prefix + name))));
         Map<ByteString, ByteString> meta =
-                Map.of(text("consistent_index"), number(keys.size()), text("term"), number(TERM));
+                new LinkedHashMap<>(
+                        Map.of(
+                                text("consistent_index"),
+                                number(keys.size()),
+                                text("term"),
+                                number(TERM)));
+        if (lastRotation() >= 0) {
+            meta.put(text("finishedCompactRev"), recordName(revisionOf(lastRotation())));
+        }
         ByteString inline = ByteString.copyFrom(new byte[16]);
         Map<ByteString, ByteString> buckets =
                 Map.of(

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -178,10 +179,15 @@ record VolumeFunctions(
     }
 
     private void fetchWal(Path folder) throws IOException {
-        Files.write(
-                folder.resolve("1.gz"),
-                EtcdData.gzip(files().map(EtcdData::wal).orElse(new byte[0])));
-        Files.write(folder.resolve("2.gz"), EtcdData.gzip(new byte[0]));
+        Iterator<byte[]> newestFirst =
+                files().stream()
+                        .flatMap(data -> data.walFiles().reversed().values().stream())
+                        .iterator();
+        for (String name : List.of("1.gz", "2.gz")) {
+            Files.write(
+                    folder.resolve(name),
+                    EtcdData.gzip(newestFirst.hasNext() ? newestFirst.next() : new byte[0]));
+        }
     }
 
     private Exit replay(Path folder, Path to) throws IOException {

@@ -6,11 +6,13 @@ import support.ClusterWatcher;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the {@link ClusterWatcher} sees of the simulated nodes. */
@@ -44,7 +46,7 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
 
     @Override
     public Optional<Set<String>> servedKeys() {
-        return plane.quorum("main").leader().map(data -> new TreeSet<>(data.keys()));
+        return plane.quorum("main").leader().map(data -> lasting(data.keys()));
     }
 
     @Override
@@ -56,8 +58,12 @@ record WatchedModel(Machines machines, ControlPlane plane, Volumes volumes, Clou
                 .toList();
     }
 
+    private static Set<String> lasting(Collection<String> keys) {
+        return keys.stream().filter(EtcdData::lasts).collect(Collectors.toCollection(TreeSet::new));
+    }
+
     private ClusterWatcher.Copy withoutDiscarded(ClusterWatcher.Copy copy) {
-        Set<String> keys = new TreeSet<>(copy.keys());
+        Set<String> keys = lasting(copy.keys());
         keys.removeAll(plane.discarded);
         return new ClusterWatcher.Copy(copy.names(), keys, copy.access());
     }

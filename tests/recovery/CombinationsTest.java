@@ -139,8 +139,19 @@ class CombinationsTest {
         }
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("all")
+    void the_promise_holds_with_rotated_WALs(Combination faults) throws Exception {
+        check(faults, faults.toString().hashCode() % 2 == 0 ? Load.BUSY : Load.BUSY_UNDATED);
+    }
+
     private Operator.Result check(Combination faults) throws Exception {
-        try (ModelOutage outage = new ModelOutage(faults, home)) {
+        return check(faults, Load.QUIET);
+    }
+
+    private Operator.Result check(Combination faults, Load load) throws Exception {
+        try (ModelOutage outage = new ModelOutage(faults, home, load)) {
             Operator.Result result = new Operator(faults, outage).recoverAndJudge();
             outage.assertUndisturbed();
             return result;

@@ -25,12 +25,12 @@ abstract class ModelFixture {
     ModelOutage outage;
 
     void start(String members, String set, String backup) {
-        outage =
-                new ModelOutage(
-                        Combination.parse(
-                                "%s set=%s backup=%s damage=DATABASE"
-                                        .formatted(members, set, backup)),
-                        home);
+        start(members, set, backup, Load.QUIET);
+    }
+
+    void start(String members, String set, String backup, Load load) {
+        String faults = "%s set=%s backup=%s damage=DATABASE".formatted(members, set, backup);
+        outage = new ModelOutage(Combination.parse(faults), home, load);
     }
 
     @AfterEach

@@ -59,6 +59,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
 
     private final World healthy;
     private final List<String> base;
+    private final Load load;
 
     ModelOutage(Combination faults, Path home) {
         this(faults, home, world -> world);
@@ -81,6 +82,27 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
             UnaryOperator<World> edit,
             List<String> base,
             Settings settings) {
+        this(faults, home, edit, base, settings, Load.QUIET);
+    }
+
+    ModelOutage(Combination faults, Path home, Load load) {
+        this(
+                faults,
+                home,
+                world -> world,
+                List.of(),
+                RestoreFixture.quick().snapshotTakes(SNAPSHOT_TAKES),
+                load);
+    }
+
+    private ModelOutage(
+            Combination faults,
+            Path home,
+            UnaryOperator<World> edit,
+            List<String> base,
+            Settings settings,
+            Load load) {
+        this.load = load;
         this.base = base;
         assumeTrue(PracticeFixture.isInstalled("mkfs.ext4"), "mkfs.ext4 is not installed");
         this.faults = faults;
@@ -108,7 +130,7 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
 
     EtcdData data(String token, String member, int keys) {
         List<String> all = new ArrayList<>(token.equals("main") ? base : List.of());
-        all.addAll(Combination.keys(keys));
+        all.addAll(load.writes(keys));
         return new EtcdData(
                 token.equals("events") ? token : "main", token, member, faults.names(), all);
     }
@@ -202,7 +224,10 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
                 main().keys().containsAll(nodes.plane().latestWrites()),
                 "the writes since the API came back are kept");
         return main().keys().stream()
-                .filter(key -> !main().writes().contains(key) && !base.contains(key))
+                .filter(key ->
+                        !main().writes().contains(key)
+                                && !base.contains(key)
+                                && !load.isBackground(key))
                 .toList();
     }
 

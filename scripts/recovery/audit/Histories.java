@@ -109,10 +109,17 @@ public final class Histories {
         return !mayBeStale && !copy.seenAt().isBefore(time);
     }
 
+    /** Unless the operator has said so, a restore gives up nothing until its data has served. */
     private static boolean isRestoredAfter(DataCopy restored, DataCopy copy) {
         return restored.volume()
-                .filter(volume -> !Trace.of(volume).createdBy().isEmpty())
-                .filter(volume -> volume.createdAt().isAfter(copy.seenAt()))
+                .map(Trace::of)
+                .filter(trace ->
+                        !trace.createdBy().isEmpty() && trace.createdAt().isAfter(copy.seenAt()))
+                .filter(trace ->
+                        trace.discardsSurvivors()
+                                || restored.lastWriteAt()
+                                        .map(trace.createdAt()::isBefore)
+                                        .orElseGet(() -> copy.lacksWritesOf(restored)))
                 .isPresent();
     }
 

@@ -31,6 +31,9 @@ public record ListedCopy(
         List<String> keys,
         Problem message,
         Optional<Snapshot> awaited) {
+    /** How the key of a copy begins if nothing shows that it is ahead. */
+    static final String UNREAD_KEY = "unread ";
+
     /** The report names these in lower case. */
     public enum Standing {
         /** It is only worth a warning. */
@@ -64,7 +67,7 @@ public record ListedCopy(
     /** A volume and its snapshots share their key, whichever of them is found to be damaged. */
     static ListedCopy unread(String etcd, String name, Problem warning) {
         return new ListedCopy(
-                etcd, name, Standing.UNREAD, List.of("unread " + name), warning, Optional.empty());
+                etcd, name, Standing.UNREAD, List.of(UNREAD_KEY + name), warning, Optional.empty());
     }
 
     /** For a member that was compared with a serving quorum. */

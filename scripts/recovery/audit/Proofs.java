@@ -62,7 +62,10 @@ final class Proofs {
         if (kept.source().equals(Optional.of(reading))) {
             return !reading.hasDamagedWal();
         }
-        if (isKeptMember(reading) || hasNoLaterEntry(reading) || isInItsVolume(item, reading)) {
+        if (isKeptMember(reading)
+                || hasNoLaterEntry(reading)
+                || isInItsVolume(item, reading)
+                || isOfGivenUpVolume(item, reading)) {
             return true;
         }
         if (!isOfKeptHistory(reading)) {
@@ -165,6 +168,19 @@ final class Proofs {
                         .anyMatch(volume -> volume.includes(reading));
     }
 
+    /**
+     * Our snapshot of a volume is given up with that volume, unless only the snapshot shows that it
+     * is ahead.
+     */
+    private boolean isOfGivenUpVolume(Item item, DataCopy reading) {
+        return item.is(Item.Type.SNAPSHOT)
+                && isTakenByRecovery(item)
+                && known.confirmedKeys().stream()
+                        .filter(key -> key.endsWith(" " + item.volume()))
+                        .anyMatch(
+                                key -> !key.startsWith(ListedCopy.UNREAD_KEY) || !isAhead(reading));
+    }
+
     private boolean isEmptyVolume(String id) {
         return now.facts().isBlank(id) || isEmptyOnNode(id);
     }
@@ -175,10 +191,33 @@ final class Proofs {
 
     private boolean isOlderThanIncluded(Item item) {
         return known.readings().stream()
-                .filter(later -> !later.isOfMember() && later.seenAt().isAfter(item.time()))
+                .filter(later -> !later.isOfMember())
                 .filter(later -> isOfKeptHistory(later) || histories.isReplaced(later))
                 .filter(later -> !isKnownToLack(later, item))
-                .anyMatch(later -> hasWritesOfItsTime(later, item));
+                .anyMatch(later ->
+                        later.seenAt().isAfter(item.time()) && hasWritesOfItsTime(later, item)
+                                || followsLastWriteOf(item, later));
+    }
+
+    /**
+     * A volume, and its snapshots, can be much younger than its last write. A damaged WAL hides
+     * that write.
+     */
+    private boolean followsLastWriteOf(Item item, DataCopy backup) {
+        List<DataCopy> readings = known.of(item.name());
+        return !readings.isEmpty()
+                && isOfQuorum(backup)
+                && readings.stream()
+                        .allMatch(reading ->
+                                reading.showsItsLastWrite()
+                                        && histories.mayBeOfOneHistory(backup, reading)
+                                        && backup.isWrittenAfter(reading));
+    }
+
+    private boolean isOfQuorum(DataCopy backup) {
+        return backup.isRead()
+                && BackupStore.isPeriodic(backup.name())
+                && histories.showsQuorum(backup);
     }
 
     /** A time proves nothing against a reading. Two databases of one history can be compared. */
@@ -197,7 +236,7 @@ final class Proofs {
      */
     private boolean hasWritesOfItsTime(DataCopy later, Item item) {
         if (later.is(DataCopy.Kind.S3_BACKUP)) {
-            return later.isRead() && standsFor(later, item);
+            return standsFor(later, item);
         }
         Snapshot snapshot = now.facts().snapshots().get(later.name());
         if (SnapshotRecord.hidesItsAge(snapshot)) {
@@ -223,9 +262,7 @@ final class Proofs {
     private boolean standsFor(DataCopy backup, Item item) {
         boolean isInTurn = item.is(Item.Type.S3_BACKUP) && !BackupStore.isExport(item.name());
         Instant begun = backup.seenAt().minus(isInTurn ? Duration.ZERO : BACKUP_TAKES);
-        return BackupStore.isPeriodic(backup.name())
-                && histories.showsQuorum(backup)
-                && begun.isAfter(item.time());
+        return isOfQuorum(backup) && begun.isAfter(item.time());
     }
 
     /** Whether a volume and its snapshot have the same writes, so that one stands for both. */
@@ -246,14 +283,18 @@ final class Proofs {
 
     /** Whether it was taken during this recovery, of a volume that has kept its files since. */
     private boolean isSafetyCopy(Item snapshot) {
-        Instant begun = now.record().startedAt().truncatedTo(ChronoUnit.SECONDS);
         boolean wasWiped =
                 now.record().of(etcd).walEnds().containsKey(snapshot.member())
                         && isEmptyOnNode(snapshot.volume());
+        return isTakenByRecovery(snapshot) && !wasWiped;
+    }
+
+    /** Of a volume that still exists, and has not failed. */
+    private boolean isTakenByRecovery(Item snapshot) {
+        Instant begun = now.record().startedAt().truncatedTo(ChronoUnit.SECONDS);
         return now.record().isOpen()
                 && !snapshot.time().isBefore(begun)
                 && now.facts().volume(snapshot.volume()).isPresent()
-                && !wasWiped
                 && !isOfFailedVolume(snapshot);
     }
 

@@ -94,8 +94,10 @@ record Warnings(Inventory inventory, Kept kept) {
         String question =
                 "It is unknown whether " + item.name() + " has later writes of " + etcd() + ". ";
         Observation now = inventory.now();
+        // A member that joins a serving quorum, or follows its switch, is not ranked any more.
         boolean getsMounted =
                 kept.source().isPresent()
+                        && !now.serves(etcd())
                         && now.etcd(etcd()).volumes().stream()
                                 .anyMatch(volume -> volume.id().equals(item.name()));
         if (getsMounted) {

@@ -91,6 +91,7 @@ public final class ApiSteps {
                 new Consent(plan).unconfirmedCopy().isPresent()
                         || Expectations.missed("main", now).isPresent()
                                 && !strategy.copies().has("main", ListedCopy.Standing.AHEAD)
+                        || strategy.replacesStaleQuorum("main", now)
                         || now.etcdNames().stream().anyMatch(strategy::restoresQuorum);
         boolean asks = !strategy.doubts().isEmpty() || strategy.endsWithQuestion();
         boolean awaitsComparison = plan.copies().has("main", ListedCopy.Standing.PENDING);

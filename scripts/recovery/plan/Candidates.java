@@ -46,6 +46,14 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                 survivors.add(disk);
             }
         }
+        return all(candidates, survivors);
+    }
+
+    /**
+     * @param survivors the candidates that are not known to be damaged
+     */
+    private List<DataCopy> all(List<MemberDisk> candidates, List<MemberDisk> survivors)
+            throws Halt {
         List<DataCopy> stored = stored().newest(survivors);
         List<DataCopy> own = ofOwnVolumes(survivors, stored);
         List<DataCopy> others = new ArrayList<>(stored);
@@ -66,8 +74,12 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         others.addAll(damaged.values());
         List<DataCopy> all = new ArrayList<>(others);
         for (MemberDisk disk : survivors) {
-            if (!placement.leftOut().contains(disk)) {
-                all.add(survivor(disk, others));
+            try {
+                if (!placement.leftOut().contains(disk)) {
+                    all.add(survivor(disk, others));
+                }
+            } catch (UnusableCopy damagedDatabase) {
+                return all(candidates, survivors.stream().filter(other -> other != disk).toList());
             }
         }
         for (MemberDisk disk : damaged.keySet()) {
@@ -185,8 +197,11 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
                         "Its volume could not be snapshotted.");
     }
 
-    /** Its WAL usually reaches back to the other copies. Otherwise its database is read too. */
-    private DataCopy survivor(MemberDisk disk, List<DataCopy> others) throws Halt {
+    /**
+     * Its WAL usually reaches back to the other copies. Otherwise its database is read too, which
+     * throws if that is damaged.
+     */
+    private DataCopy survivor(MemberDisk disk, List<DataCopy> others) throws Halt, UnusableCopy {
         Optional<DataCopy> saved = atRest(disk);
         if (saved.isPresent()) {
             return saved.get();
@@ -223,14 +238,10 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         return other.isRead() && member.identity().matches(other.identity()) && isOpen;
     }
 
-    private DataCopy withDatabase(MemberDisk disk, DataCopy member) throws Halt {
-        try {
-            Position files =
-                    sources.salvage(etcd, disk, disk.token(), Rebuild.Data.CURRENT, now).position();
-            return member.at(member.position().orElseThrow().withDatabaseOf(files));
-        } catch (UnusableCopy damaged) {
-            return member;
-        }
+    private DataCopy withDatabase(MemberDisk disk, DataCopy member) throws Halt, UnusableCopy {
+        Position files =
+                sources.salvage(etcd, disk, disk.token(), Rebuild.Data.CURRENT, now).position();
+        return member.at(member.position().orElseThrow().withDatabaseOf(files));
     }
 
     /** A volume that no node has used since its snapshot is read through that. */

@@ -2,7 +2,6 @@ package scripts.recovery.plan;
 
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Commits;
-import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.ExpectedData;
 import scripts.recovery.state.Halt;
@@ -71,7 +70,9 @@ record Decision(
             return clearingUp(etcd);
         }
         if (now.commits(etcd).hasQuorum()) {
-            return restoringExpected(etcd).orElseGet(() -> keepingQuorum(etcd));
+            return isUnproved(etcd)
+                    ? comparingQuorum(etcd)
+                    : restoringExpected(etcd).orElseGet(() -> keepingQuorum(etcd));
         }
         Choice choice = regainingQuorum(etcd);
         return choice.lacksCopy() ? doubts.lastResort(etcd).orElse(choice) : choice;
@@ -87,6 +88,24 @@ record Decision(
                                 .anyMatch(each -> each.claims().size() > 1);
         Choice choice = Choice.onVolumes(etcd);
         return startsByRemount ? choice.keepingMembers(methods(etcd).ranking()) : choice;
+    }
+
+    /**
+     * Whether somebody else has started this quorum, and no API server runs on it. It commits
+     * whatever data its members have, however stale.
+     */
+    private boolean isUnproved(String etcd) {
+        return etcd.equals(Reset.ETCD)
+                && !now.runsApiOnQuorum()
+                && !now.isApiHeld()
+                && !record(etcd).hasChanged();
+    }
+
+    private Choice comparingQuorum(String etcd) throws Halt {
+        Ranking ranking = methods(etcd).ranking();
+        return ranking.prefersOtherThanMembers()
+                ? methods(etcd).bySwitch()
+                : keepingQuorum(etcd).keepingMembers(ranking);
     }
 
     /** A quorum that no API server has used yet gives way to the newer copy that was expected. */
@@ -169,9 +188,12 @@ record Decision(
             return starting(etcd, voters);
         }
         Ranking ranking = methods(etcd).ranking();
-        Optional<DataCopy> best = ranking.best();
-        if (best.filter(copy -> !copy.is(DataCopy.Kind.MEMBER)).isPresent()) {
+        if (ranking.prefersOtherThanMembers()) {
             return methods(etcd).bySwitch();
+        }
+        if (!now.commits(etcd)
+                .canElect(voters.stream().filter(disk -> !ranking.showsDamage(disk)).toList())) {
+            return methods(etcd).fromBestCopy();
         }
         return starting(etcd, voters).keepingMembers(ranking);
     }

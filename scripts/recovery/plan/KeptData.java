@@ -55,7 +55,7 @@ public record KeptData(
                                 .toList());
             }
         }
-        boolean servesApi = now.serves("main") && !now.isApiHeld();
+        boolean servesApi = now.serves("main") && now.runsApiOnQuorum();
         return new KeptData(isReviewed, hasServedApi || servesApi, all);
     }
 
@@ -87,11 +87,13 @@ public record KeptData(
                 .findFirst();
     }
 
-    private static boolean isAccountedFor(DataCopy kept, String etcd, RecoveryPlan plan) {
+    private boolean isAccountedFor(DataCopy kept, String etcd, RecoveryPlan plan) {
         Optional<Selection> selection = plan.strategy().selection(etcd);
         Optional<DataCopy> used = selection.flatMap(Selection::used);
+        boolean mayHaveNewWrites =
+                plan.expected().serves(etcd) && (hasServedApi || !etcd.equals("main"));
         if (used.isEmpty()
-                || plan.expected().serves(etcd)
+                || mayHaveNewWrites
                 || used.get().is(DataCopy.Kind.TRASHCAN) && !kept.is(DataCopy.Kind.TRASHCAN)) {
             return false;
         }

@@ -70,7 +70,14 @@ final class Methods {
     }
 
     Ranking ranking() throws Halt {
-        List<DataCopy> copies = new Candidates(sources, now, name).all(Survivors.all(name, now));
+        List<MemberDisk> survivors = new ArrayList<>(Survivors.all(name, now));
+        // A quorum does not get the writes of a member that joins it later. A failed volume is
+        // compared before that.
+        survivors.removeIf(disk ->
+                now.serves(name)
+                        && disk.is(Kind.UNMOUNTED)
+                        && now.record().of(name).volumeRepair(disk.volumeId()).isEmpty());
+        List<DataCopy> copies = new Candidates(sources, now, name).all(survivors);
         return new Ranking(
                 name,
                 etcd.quorum(),
@@ -155,8 +162,13 @@ final class Methods {
                 .noneMatch(written -> ofMembers.stream().anyMatch(written::isOfEarlierMinorThan));
     }
 
-    private Choice fromBestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
+    private Choice fromBestCopy(Optional<RecoveryPoint.Source> ofVolumes) throws Halt {
         Ranking ranking = ranking();
+        // A restore of volumes would count a member whose damage only its files have shown.
+        Optional<RecoveryPoint.Source> set =
+                disks.stream().filter(disk -> disk.is(Kind.MEMBER)).anyMatch(ranking::showsDamage)
+                        ? Optional.empty()
+                        : ofVolumes;
         while (true) {
             Optional<DataCopy> best = answeringMember(ranking).or(ranking::best);
             Optional<Choice> blind = fromUnreadSnapshot(ranking, set);

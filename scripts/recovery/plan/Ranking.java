@@ -7,6 +7,7 @@ import history.CopyOrder;
 import scripts.recovery.audit.Histories;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.DataCopy.Kind;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 
 import java.util.ArrayList;
@@ -89,6 +90,17 @@ public final class Ranking {
     private static boolean outranks(DataCopy one, DataCopy other) {
         boolean areMembers = one.is(Kind.MEMBER) && other.is(Kind.MEMBER);
         return areMembers || one.includes(other) || one.isPreferredTo(other);
+    }
+
+    boolean prefersOtherThanMembers() {
+        return best().filter(copy -> !copy.is(Kind.MEMBER)).isPresent();
+    }
+
+    /** Whether its files were read and are damaged. Its node may not have noticed that. */
+    boolean showsDamage(MemberDisk disk) {
+        return copies.stream()
+                .anyMatch(copy ->
+                        copy.is(Kind.DAMAGED_MEMBER) && copy.member().equals(disk.member()));
     }
 
     boolean isInSurvivor(DataCopy copy) {

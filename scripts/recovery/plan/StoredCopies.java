@@ -163,14 +163,28 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         return copies;
     }
 
-    /** Before etcd 3.5, the last ones can all be those of a stale survivor. */
+    /**
+     * The last ones can all be of stale data: of a quorum that no API server has written to, or
+     * before etcd 3.5 of a lone survivor.
+     */
     private boolean hasNewest(List<DataCopy> backups, boolean hasSurvivor) {
         List<DataCopy> intact = backups.stream().filter(DataCopy::isRead).toList();
-        boolean mayBeStale =
+        boolean mayBeOfLoneMember =
                 hasSurvivor
                         && now.etcd(etcd).quorum() > 1
                         && intact.stream().anyMatch(DataCopy::isBeforeEtcd35);
+        boolean mayBeStale =
+                mayBeOfLoneMember
+                        || hasSurvivor
+                                && now.serves(etcd)
+                                && intact.stream().anyMatch(this::endsBeforeEarlierBackup);
         return intact.stream().map(DataCopy::revision).distinct().count() > (mayBeStale ? 1 : 0);
+    }
+
+    private boolean endsBeforeEarlierBackup(DataCopy backup) {
+        long lastWrite = backup.lastWriteAt().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
+        return backups().stream()
+                .anyMatch(other -> other.at() > lastWrite && other.at() < backup.data().at());
     }
 
     private List<DataCopy> read(
@@ -196,11 +210,11 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         return copies;
     }
 
-    /** A lone member of etcd 3.4 backs up the same data for as long as its outage lasts. */
+    /** etcd-manager backs up the same data for as long as nothing writes to it. */
     private long countOf(List<DataCopy> backups) {
         Predicate<DataCopy> mayRepeat =
                 backup ->
-                        backup.isBeforeEtcd35()
+                        backup.isRead()
                                 && BackupStore.isPeriodic(backup.name())
                                 && !Observation.isExpendable(etcd);
         return backups.stream().filter(mayRepeat).map(DataCopy::revision).distinct().count()

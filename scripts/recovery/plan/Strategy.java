@@ -87,6 +87,11 @@ public record Strategy(
         return selection(etcd).isPresent();
     }
 
+    /** Whether a quorum commits, and the plan replaces its data with a better copy. */
+    public boolean replacesStaleQuorum(String etcd, Observation now) {
+        return now.serves(etcd) && doubts.isEmpty() && comparesCopies(etcd) && replacesData(etcd);
+    }
+
     /** Where the WALs of the members ended when the copies were ranked. Empty if they were not. */
     public Optional<Map<String, RaftPosition>> walEnds(String etcd) {
         return selection(etcd).map(Selection::walEnds);

@@ -151,7 +151,8 @@ record Promises(Watch seen, Programs programs, Progress progress) {
 
         boolean isMissed =
                 Expectations.missed(etcd, plan.now()).isPresent()
-                        && !strategy.copies().has(etcd, ListedCopy.Standing.AHEAD);
+                                && !strategy.copies().has(etcd, ListedCopy.Standing.AHEAD)
+                        || strategy.replacesStaleQuorum(etcd, plan.now());
         if (plan.now().serves(etcd) && plan.now().revision(etcd).isPresent() && !isMissed) {
             record.expect(Optional.empty());
         } else if (strategy.comparesCopies(etcd)) {

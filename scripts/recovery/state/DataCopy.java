@@ -220,6 +220,12 @@ public record DataCopy(
         };
     }
 
+    /** Whether its WAL was read to the end. */
+    public boolean showsItsLastWrite() {
+        return !hasDamagedWal()
+                && position.filter(at -> at.files() != Position.Files.DAMAGED_WAL).isPresent();
+    }
+
     /** Whether it was saved from a WAL that could not be read to its end. */
     public boolean hasDamagedWal() {
         return data.salvage() != null && !data.salvage().isWhole();

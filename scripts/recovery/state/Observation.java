@@ -436,6 +436,15 @@ public record Observation(
         return allNodes().stream().allMatch(Node::runsApiServer);
     }
 
+    /**
+     * Whether an API server can write to main. One on a control-plane node uses only its own
+     * member.
+     */
+    public boolean runsApiOnQuorum() {
+        return Stream.concat(servingNodes("main").stream(), apiNodes.stream())
+                .anyMatch(Node::runsApiServer);
+    }
+
     /** /readyz only reads, so it also passes while main commits nothing. */
     public boolean isApiUp() {
         return asked().stream().anyMatch(node -> node.member("main").serves())
