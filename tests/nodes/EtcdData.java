@@ -73,6 +73,10 @@ public record EtcdData(
     }
 
     public static final String SEGMENT = "0000000000000000-0000000000000000.wal";
+
+    /** Stands for an entry that asks for no write, such as the end of a lease. */
+    public static final String NO_WRITE = "/no-write";
+
     private static final int PAGE = 16384;
     private static final int TERM = 2;
     private static final String LEASES = "/registry/leases/renewed/";
@@ -107,7 +111,7 @@ public record EtcdData(
 
     /** Whether a copy that lacks this key has lost a write. */
     public static boolean lasts(String key) {
-        return !key.startsWith(SHORT_LIVED);
+        return !key.startsWith(SHORT_LIVED) && !key.equals(NO_WRITE);
     }
 
     /** When the kube-system among these keys was created. */
@@ -269,9 +273,10 @@ public record EtcdData(
             append.accept(LogRecords.SNAPSHOT, message(0, 0));
         }
         for (int index = first; index <= last; index++) {
-            append.accept(
-                    LogRecords.ENTRY,
-                    message(0, TERM, index, message(0, 0, 0, putOf(keys.get(index - 1)))));
+            String key = keys.get(index - 1);
+            ByteString request =
+                    key.equals(NO_WRITE) ? ByteString.EMPTY : message(0, 0, 0, putOf(key));
+            append.accept(LogRecords.ENTRY, message(0, TERM, index, request));
         }
         append.accept(LogRecords.STATE, message(TERM, 0, Math.max(0, last - 1)));
         return file.array();

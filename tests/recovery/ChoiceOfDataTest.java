@@ -10,6 +10,7 @@ import static recovery.RecoverFixture.main;
 import data.MemberFiles;
 
 import nodes.Call;
+import nodes.EtcdData;
 import nodes.Hook;
 import nodes.Member;
 
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import practice.Fault;
 
 import scripts.recovery.nodes.NodeCommands;
 
@@ -105,13 +108,43 @@ class ChoiceOfDataTest extends ModelFixture {
                 });
     }
 
+    /** Such a quorum has deleted the expired master leases, and etcd-manager backs it up. */
     @Test
-    void the_backups_of_that_quorum_do_not_hide_the_earlier_one() {
+    void its_next_backup_needs_no_second_confirmation() {
         startQuorumByHand("BEHIND", Load.BUSY);
-        for (int n = 0; n < 4; n++) {
+        outage.main().put("/registry/masterleases/expired");
+        String[] confirmation = confirming();
+        backUpQuorum(1);
+
+        outage.recover(confirmation).mustEnd("done", 0);
+        assertEquals(Combination.keys(5), outage.keys());
+    }
+
+    @ParameterizedTest
+    @CsvSource({EtcdData.NO_WRITE + ", 0", "/k/by-hand, 21"})
+    void only_a_write_to_that_quorum_stops_the_switch(String entry, int code) {
+        startQuorumByHand("BEHIND", Load.QUIET);
+        outage.nodes.on("pause_etcd").nth(1).before(call -> outage.main().put(entry));
+
+        Harness.Ran ran = confirm();
+        assertEquals(code, ran.code(), ran.err());
+    }
+
+    private void backUpQuorum(int times) {
+        for (int n = 0; n < times; n++) {
             outage.account.cloud().clock().advance(Duration.ofMinutes(15));
             backUp(outage.main().leader().orElseThrow(), outage.account.cloud().clock().now());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 11})
+    void the_backups_of_that_quorum_do_not_hide_the_earlier_one(int later) {
+        startQuorumByHand("BEHIND", Load.BUSY);
+        backUp(outage.data("main", "", 4), ModelOutage.timeOf(4));
+        backUpQuorum(1);
+        outage.main().put("/registry/masterleases/expired");
+        backUpQuorum(later);
 
         assertRecovers(5);
     }
@@ -167,6 +200,46 @@ class ChoiceOfDataTest extends ModelFixture {
         Harness.Ran ran = outage.recover("--yes").mustEnd("done", 0);
         assertEquals(List.of(), ran.texts("excluded_copies", "name"), ran.shown());
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
+    }
+
+    @Test
+    void an_idle_cluster_is_read_through_one_member_and_a_few_backups() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "NEWER", Load.BUSY);
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+        backUpQuorum(60);
+
+        List<String> said = outage.recover().mustEnd("planned", 0).errLines();
+        assertTrue(
+                said.stream().filter(line -> line.startsWith("Reading s3:")).count() <= 8,
+                said.toString());
+        assertTrue(
+                said.stream().filter(line -> line.startsWith("Reading vol-")).count() <= 1,
+                said.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NO_NODE, OLDER", "NO_VOLUME, NEWER"})
+    void an_unread_copy_that_may_be_ahead_of_that_quorum_needs_a_reviewed_plan(
+            String third, String set) {
+        start(third + " BEHIND CURRENT", set, "MISSING");
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+        Complication.WIPED.apply(outage.nodes, outage.nodes.member("main", "c"));
+        outage.account.cloud().fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.DENIED));
+
+        Harness.Ran refused = outage.recover("--yes").mustEnd("refused", 20);
+        assertTrue(refused.texts("excluded_copies", "name").contains(main("a")), refused.shown());
+    }
+
+    @Test
+    void the_only_member_is_not_said_to_disagree_with_others() {
+        start("CURRENT", "MISSING", "NEWER");
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+        outage.main().setKeys(Combination.keys(Combination.BEHIND));
+
+        assertTrue(
+                screen().contains("main has a quorum, but another copy has later writes."),
+                screen());
+        assertRecovers(5);
     }
 
     @Test
@@ -233,6 +306,25 @@ class ChoiceOfDataTest extends ModelFixture {
         outage.account.cloud().clock().advance(Duration.ofMinutes(10));
 
         assertRecovers(Combination.ALL);
+    }
+
+    @Test
+    void neither_does_one_that_this_recovery_has_restored() throws Exception {
+        start("CURRENT NO_VOLUME NO_VOLUME", "OLDER", "MISSING", Load.BUSY);
+        Hook deletion =
+                outage.nodes
+                        .on("start_quorum")
+                        .nth(1)
+                        .before(call ->
+                                outage.account
+                                        .ec2()
+                                        .deleteVolume(request -> request.volumeId(main("a"))));
+
+        outage.mayStartInVain = true;
+        confirm().mustEnd("partial", 21);
+        assertTrue(deletion.hasApplied());
+        new AdviceFollower(outage).follow();
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     @ParameterizedTest

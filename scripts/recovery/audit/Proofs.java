@@ -65,6 +65,7 @@ final class Proofs {
         if (isKeptMember(reading)
                 || hasNoLaterEntry(reading)
                 || isInItsVolume(item, reading)
+                || isInServingMember(reading)
                 || isOfGivenUpVolume(item, reading)) {
             return true;
         }
@@ -179,6 +180,19 @@ final class Proofs {
                         .filter(key -> key.endsWith(" " + item.volume()))
                         .anyMatch(
                                 key -> !key.startsWith(ListedCopy.UNREAD_KEY) || !isAhead(reading));
+    }
+
+    /**
+     * A quorum that is about to be replaced still takes backups. Its members are audited instead.
+     */
+    private boolean isInServingMember(DataCopy stored) {
+        return !stored.isOfMember()
+                && now.disks(etcd, disk -> disk.serves(etcd)).stream()
+                        .flatMap(disk -> known.of(disk.volumeId()).stream())
+                        .anyMatch(member ->
+                                member.isRead()
+                                        && member.identity().matches(stored.identity())
+                                        && member.includes(stored));
     }
 
     private boolean isEmptyVolume(String id) {
@@ -346,6 +360,13 @@ final class Proofs {
     private boolean hasServedSince(Item item) {
         if (item.is(Item.Type.VOLUME) && hasTwin(item)) {
             return wasNeverAttached(item);
+        }
+        if (kept.is(Kept.Basis.MEMBERS) && now.serves(etcd)) {
+            // It commits, but no API server runs on it. Only its last write shows that one has.
+            return kept.source()
+                    .flatMap(DataCopy::lastWriteAt)
+                    .filter(item.time()::isBefore)
+                    .isPresent();
         }
         return kept.is(Kept.Basis.SERVING)
                 || kept.is(Kept.Basis.MEMBERS)

@@ -76,7 +76,8 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         for (MemberDisk disk : survivors) {
             try {
                 if (!placement.leftOut().contains(disk)) {
-                    all.add(survivor(disk, others));
+                    Optional<DataCopy> known = asFellowMember(disk, all);
+                    all.add(known.isPresent() ? known.get() : survivor(disk, others));
                 }
             } catch (UnusableCopy damagedDatabase) {
                 return all(candidates, survivors.stream().filter(other -> other != disk).toList());
@@ -109,6 +110,19 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
             }
         }
         return all;
+    }
+
+    /** Members that commit have the same writes, so only one of them is read. */
+    private Optional<DataCopy> asFellowMember(MemberDisk disk, List<DataCopy> read) {
+        List<String> serving = MemberDisk.names(now.disks(etcd, each -> each.serves(etcd)));
+        return read.stream()
+                .filter(copy ->
+                        copy.is(Kind.MEMBER)
+                                && copy.isRead()
+                                && serving.containsAll(List.of(copy.member(), disk.member())))
+                .findFirst()
+                .flatMap(DataCopy::position)
+                .map(position -> withoutWal(etcd, disk, now).at(position).withFlaw(""));
     }
 
     /** A volume can lose writes that its latest snapshot still has. */

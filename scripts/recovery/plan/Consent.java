@@ -83,8 +83,14 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                 plan.copies().givenUp().stream()
                         .anyMatch(copy ->
                                 !copy.is(ListedCopy.Standing.UNREAD)
-                                        || copy.isWithinOperatorsReach());
+                                        || copy.isWithinOperatorsReach()
+                                        || isBesideUnprovedQuorum(copy));
         return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
+    }
+
+    /** Nothing else says that such a quorum may lose data, because it needs no restore. */
+    private boolean isBesideUnprovedQuorum(ListedCopy copy) {
+        return now().serves(copy.etcd()) && plan.strategy().comparesCopies(copy.etcd());
     }
 
     /** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */

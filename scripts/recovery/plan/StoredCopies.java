@@ -150,6 +150,9 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
     private List<DataCopy> backups(boolean hasSurvivor) throws Halt {
         List<Rebuild.Data> periodic = new ArrayList<>(backups());
         periodic.removeIf(backup -> !BackupStore.isPeriodic(backup.name()));
+        if (hasSurvivor && now.serves(etcd) && !periodic.isEmpty()) {
+            dropRepeats(periodic);
+        }
         List<DataCopy> copies = read(periodic, hasSurvivor, read -> hasNewest(read, hasSurvivor));
         long readUntil =
                 copies.stream()
@@ -161,6 +164,31 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
         others.removeIf(backup -> BackupStore.isPeriodic(backup.name()) || backup.at() < readUntil);
         copies.addAll(read(others, hasSurvivor, read -> false));
         return copies;
+    }
+
+    /**
+     * Leaves only the newest of the backups that an idle quorum has taken of the same data. It can
+     * be idle for days, so their end is found by bisection.
+     */
+    private void dropRepeats(List<Rebuild.Data> periodic) throws Halt {
+        DataCopy newest = reader().backup(periodic.getFirst());
+        // Their revisions can differ, because expired master leases are deleted.
+        int same = 0;
+        int other =
+                (int) periodic.stream().filter(backup -> isAfterLastWrite(backup, newest)).count();
+        while (other - same > 1) {
+            int middle = (same + other) / 2;
+            if (reader().backup(periodic.get(middle)).lastWriteAt().equals(newest.lastWriteAt())) {
+                same = middle;
+            } else {
+                other = middle;
+            }
+        }
+        periodic.subList(1, same + 1).clear();
+    }
+
+    private static boolean isAfterLastWrite(Rebuild.Data backup, DataCopy copy) {
+        return copy.lastWriteAt().filter(Instant.ofEpochMilli(backup.at())::isAfter).isPresent();
     }
 
     /**
@@ -182,9 +210,9 @@ record StoredCopies(RebuildSources sources, Observation now, String etcd, Instan
     }
 
     private boolean endsBeforeEarlierBackup(DataCopy backup) {
-        long lastWrite = backup.lastWriteAt().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
         return backups().stream()
-                .anyMatch(other -> other.at() > lastWrite && other.at() < backup.data().at());
+                .anyMatch(other ->
+                        other.at() < backup.data().at() && isAfterLastWrite(other, backup));
     }
 
     private List<DataCopy> read(

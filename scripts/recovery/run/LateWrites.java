@@ -33,7 +33,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
             }
             Optional<Log> wal = walOf(disk);
             if (wal.isEmpty()
-                    || wal.get().end().isAfter(planned.get(disk.member()))
+                    || hasWritesAfter(wal.get(), planned.get(disk.member()))
                             && !isKeptElsewhere(wal.get())) {
                 seen.record().abandon(rebuild);
                 throw new Halt(
@@ -45,6 +45,21 @@ record LateWrites(Watch seen, Rebuild rebuild) {
                                 + " has changed since the plan was made. Review the plan again.");
             }
         }
+    }
+
+    /** The WAL of a quorum grows without any client, for example when a lease ends. */
+    private static boolean hasWritesAfter(Log wal, RaftPosition end) {
+        boolean continuesEnd =
+                wal.entries().stream()
+                        .anyMatch(entry ->
+                                entry.index() == end.index() && entry.term() == end.term());
+        return wal.end().isAfter(end) && !(continuesEnd && hasNoWriteAfter(wal, end.index()));
+    }
+
+    private static boolean hasNoWriteAfter(Log wal, long index) {
+        return !wal.entries().isEmpty()
+                && wal.entries().stream()
+                        .allMatch(entry -> entry.index() <= index || entry.writes().isEmpty());
     }
 
     private boolean isKept(MemberDisk disk) {
@@ -82,16 +97,7 @@ record LateWrites(Watch seen, Rebuild rebuild) {
      * only every 100 ms. Throws if its WAL has a write after this index.
      */
     void checkNoneAfter(MemberDisk member, long index) throws Halt {
-        boolean hasNone =
-                walOf(member)
-                        .map(Log::entries)
-                        .filter(all -> !all.isEmpty())
-                        .filter(all ->
-                                all.stream()
-                                        .allMatch(
-                                                it -> it.index() <= index || it.writes().isEmpty()))
-                        .isPresent();
-        if (!hasNone) {
+        if (walOf(member).filter(wal -> hasNoWriteAfter(wal, index)).isEmpty()) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     "A client may have written to " + rebuild.etcd() + " after it was copied.");

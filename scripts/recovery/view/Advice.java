@@ -113,7 +113,11 @@ public record Advice(
             return Outcome.PLANNED;
         }
         // Monitoring must not see exit 0 for this state just because a repair can be planned.
-        report.add(Problem.error(ProblemCode.ETCD_SILENT, "", run.now().silence()));
+        String state =
+                run.plan().strategy().replacesStaleQuorum("main", run.now())
+                        ? "main has a quorum, but another copy has later writes."
+                        : run.now().silence();
+        report.add(Problem.error(ProblemCode.ETCD_SILENT, "", state));
         return run.now().hasLeaders() ? Outcome.DEGRADED : Outcome.LOST;
     }
 
