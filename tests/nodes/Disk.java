@@ -67,7 +67,7 @@ public final class Disk {
     boolean isWiped;
 
     /** Of its data directory. Empty if that is older than all backups. */
-    Optional<Instant> createdAt = Optional.empty();
+    public Optional<Instant> createdAt = Optional.empty();
 
     /** Stands for the inode of its data directory. */
     int timesSetAside;

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Copies that look better or worse than they are: by who runs on them, by their age, or by their
@@ -45,6 +46,11 @@ class ChoiceOfDataTest extends ModelFixture {
     private void onAllNodes(String function) {
         List<String> nodes = outage.nodes.members("events").stream().map(Member::node).toList();
         outage.nodes.run(Map.of(), NodeCommands.call(nodes, function), line -> {});
+    }
+
+    private void wipeC() {
+        Complication.WIPED.apply(outage.nodes, outage.nodes.member("main", "c"));
+        disk("c").createdAt = Optional.of(outage.account.cloud().clock().now());
     }
 
     private void restoreByHand(String... options) {
@@ -173,7 +179,7 @@ class ChoiceOfDataTest extends ModelFixture {
                         .formatted(third, failure);
         outage = new ModelOutage(Combination.parse(faults), home);
         outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
-        Complication.WIPED.apply(outage.nodes, outage.nodes.member("main", "c"));
+        wipeC();
         assertEquals(Combination.keys(Combination.BEHIND), outage.main().keys());
 
         AdviceFollower operator = new AdviceFollower(outage);
@@ -223,7 +229,7 @@ class ChoiceOfDataTest extends ModelFixture {
             String third, String set) {
         start(third + " BEHIND CURRENT", set, "MISSING");
         outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
-        Complication.WIPED.apply(outage.nodes, outage.nodes.member("main", "c"));
+        wipeC();
         outage.account.cloud().fault(Fault.next(1000, "ListSnapshotBlocks", Fault.Kind.DENIED));
 
         Harness.Ran refused = outage.recover("--yes").mustEnd("refused", 20);
@@ -240,6 +246,15 @@ class ChoiceOfDataTest extends ModelFixture {
                 screen().contains("main has a quorum, but another copy has later writes."),
                 screen());
         assertRecovers(5);
+    }
+
+    @Test
+    void a_quorum_of_old_members_is_not_asked_about_an_unmounted_volume() {
+        start("LATE_NODE CURRENT CURRENT", "OLDER", "NEWER", Load.BUSY);
+        outage.nodes.hosts().forEach(host -> host.isApiStopped = true);
+
+        outage.recover("--yes").mustEnd("done", 0);
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     @Test

@@ -361,7 +361,7 @@ final class Proofs {
         if (item.is(Item.Type.VOLUME) && hasTwin(item)) {
             return wasNeverAttached(item);
         }
-        if (kept.is(Kept.Basis.MEMBERS) && now.serves(etcd)) {
+        if (kept.is(Kept.Basis.MEMBERS) && now.hasNewServingMember(etcd)) {
             // It commits, but no API server runs on it. Only its last write shows that one has.
             return kept.source()
                     .flatMap(DataCopy::lastWriteAt)

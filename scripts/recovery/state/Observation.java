@@ -9,6 +9,8 @@ import cluster.Facts;
 import cluster.QuorumJudgement;
 import cluster.VolumeHealth;
 
+import image.ClusterIdentity;
+
 import report.Problem;
 
 import restore.Proposals;
@@ -443,6 +445,17 @@ public record Observation(
     public boolean runsApiOnQuorum() {
         return Stream.concat(servingNodes("main").stream(), apiNodes.stream())
                 .anyMatch(Node::runsApiServer);
+    }
+
+    /** Raft keeps every acknowledged write, unless a member was restored or has lost its data. */
+    public boolean hasNewServingMember(String etcd) {
+        Stream<Instant> ofVolumes =
+                disks(etcd, disk -> disk.serves(etcd)).stream()
+                        .map(disk -> disk.volume().orElseThrow().createdAt());
+        Stream<Instant> ofDirectories =
+                servingNodes(etcd).stream().flatMap(node -> node.member(etcd).joinedAt().stream());
+        return Stream.concat(ofVolumes, ofDirectories)
+                .anyMatch(time.minus(ClusterIdentity.KEPT_AFTER)::isBefore);
     }
 
     /** /readyz only reads, so it also passes while main commits nothing. */
