@@ -62,10 +62,12 @@ class OtherToolsRestoreTest {
             World untagged = tagged.withSnapshots(each -> each.tags(Map.of(POLICY_ID, "any")));
 
             mustPass("data_lifecycle_manager", test(tagged.plus(ours), disks, true));
-            mustPass("data_lifecycle_manager", test(untagged, disks, false));
+            Harness.Ran alone = test(untagged, disks, false).mustEnd("stale", 20);
+            assertEquals(List.of("SNAPSHOTS_UNTAGGED"), alone.errors(), alone.shown());
+            assertRestored("data_lifecycle_manager", alone);
             mustPass("snapshot_all", test(untagged.plus(ours), disks, true));
             Harness.Ran denied = test(untagged, disks, true).mustEnd("unknown", 22);
-            assertTrue(denied.warnings().contains("SNAPSHOTS_UNTAGGED"), denied.shown());
+            assertTrue(denied.errors().contains("SNAPSHOTS_UNTAGGED"), denied.shown());
         }
     }
 
@@ -82,7 +84,10 @@ class OtherToolsRestoreTest {
     }
 
     private static void mustPass(String tool, Harness.Ran ran) {
-        ran.mustEnd("fresh", 0);
+        assertRestored(tool, ran.mustEnd("fresh", 0));
+    }
+
+    private static void assertRestored(String tool, Harness.Ran ran) {
         assertEquals(tool, ran.json().at("/freshness/0/taken_by/0").asString());
         assertEquals(ran.texts("freshness", "set"), ran.texts("proofs", "set"));
         assertEquals(List.of("proved"), ran.texts("proofs", "verdict"));
