@@ -10,6 +10,7 @@ import static recovery.RecoverFixture.main;
 import data.MemberFiles;
 
 import nodes.Call;
+import nodes.ControlPlane;
 import nodes.EtcdData;
 import nodes.Hook;
 import nodes.Member;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Copies that look better or worse than they are: by who runs on them, by their age, or by their
@@ -234,6 +236,17 @@ class ChoiceOfDataTest extends ModelFixture {
 
         Harness.Ran refused = outage.recover("--yes").mustEnd("refused", 20);
         assertTrue(refused.texts("excluded_copies", "name").contains(main("a")), refused.shown());
+    }
+
+    @Test
+    void so_does_an_unreadable_backup_next_to_a_restored_volume() {
+        startQuorumByHand("BEHIND", Load.BUSY);
+        Stream.of(ControlPlane.backup("main", new byte[3], "3.5.31", ModelOutage.timeOf(5)))
+                .forEach(outage.account.cloud()::put);
+
+        Harness.Ran plan = outage.recover();
+        assertEquals(List.of(BACKUP), plan.texts("excluded_copies", "name"), "the copies named");
+        outage.recover("--yes").mustEnd("refused", 20);
     }
 
     @Test
