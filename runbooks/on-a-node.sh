@@ -676,6 +676,14 @@ noted_revision() {
     on_existing cat "$REVISIONS/$ETCD"
 }
 
+# Stops etcd on this node. The API server keeps running, and the volume stays mounted.
+stop_manager() (
+    check_manifest "etcd-$ETCD" && find_runtime && without_kubelet remove_manager || exit
+    left=$(pod_processes "etcd-manager-$ETCD") || exit
+    [ -z "$left" ] || fail "etcd $ETCD is still running, PID" $left || exit
+    echo "$INSTANCE: etcd $ETCD is stopped"
+)
+
 # Stops only the etcd-manager of a failed volume, and unmounts the volume. The API server keeps running, but uses only this member.
 release_failed() ( # volume
     check_manifest "etcd-$ETCD" && find_runtime && refuse_hanging "$1" || exit
@@ -1800,13 +1808,6 @@ data_files() ( # token, [wal or snap]
     ls . >/dev/null || exit
     [ ! -e "$folder/member/${2:-}" ] ||
         find "$folder/member/${2:-}" -type f ! -path '*[!A-Za-z0-9_./=-]*' '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
-)
-
-# Prints a value that changes whenever one of these files does. No program can set a file's change time.
-file_stamp() ( # volume, token, [wal]
-    is_strict || { strictly file_stamp "$@"; exit; }
-    enter_volume "$1" && files=$(data_files "$2" "${3:-}") || exit
-    printf %s "$files" | sort | xargs -r stat -c '%n %i %s %z' | sha256sum | cut -d ' ' -f 1
 )
 
 # Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.

@@ -161,11 +161,7 @@ public final class Recover extends ReportingCommand {
     protected Outcome run(Context ops) {
         Subject subject = Subject.find(ops);
         try (CommandsFile file = new CommandsFile(ops.console().env(), ops.stop());
-                Databases databases =
-                        new Databases(
-                                ops.session().connection(),
-                                ops.console(),
-                                subject.nameOnThisMachine())) {
+                Databases databases = new Databases(ops.session().connection(), ops.console())) {
             RecoveryRun recovery = observeAndPlan(ops, subject, givenNodes.orElse(file), databases);
             Dialogue dialogue = new Dialogue(ops, recovery, stores, showsTable());
             view = Optional.of(dialogue);
@@ -189,10 +185,7 @@ public final class Recover extends ReportingCommand {
                 if (!plan.isYes()) {
                     recovery.countCosts();
                     if (!dialogue.isConfirmedOnTerminal()) {
-                        recovery.keepReadings();
-                        if (dialogue.wasDeclined()) {
-                            databases.keepNothing();
-                        }
+
                         return dialogue.conclude(Result.PLANNED);
                     }
                 }

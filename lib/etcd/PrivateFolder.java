@@ -117,7 +117,7 @@ public record PrivateFolder(Path path, Process deleting, FileChannel lock)
     }
 
     /** Whether this is a folder, not a link, that belongs to this user and has mode 0700. */
-    public static boolean isPrivate(Path folder) {
+    private static boolean isPrivate(Path folder) {
         try {
             PosixFileAttributes found =
                     Files.readAttributes(

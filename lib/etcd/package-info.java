@@ -1,6 +1,5 @@
 //SOURCES DetachedProcess.java
 //SOURCES EtcdProgram.java
-//SOURCES Expiry.java
 //SOURCES LocalCluster.java
 //SOURCES MemberClient.java
 //SOURCES PeerNames.java

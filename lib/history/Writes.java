@@ -26,9 +26,6 @@ public final class Writes {
 
     private record Query(List<Revision> bounds, int count) {}
 
-    /** An answer of a {@link RecordSource}, which another run can use again. */
-    public record Reading(List<Revision> bounds, int count, List<StoredWrite> records) {}
-
     /** What copies with the same database share. */
     private record Database(
             StoredKeys keys, RecordSource source, Map<Query, Optional<List<StoredWrite>>> read) {}
@@ -60,23 +57,6 @@ public final class Writes {
     public Writes readFrom(RecordSource source) {
         return new Writes(
                 database.map(own -> new Database(own.keys, source, new HashMap<>(own.read))), wal);
-    }
-
-    public List<Reading> readings() {
-        List<Reading> all = new ArrayList<>();
-        database.map(Database::read)
-                .orElse(Map.of())
-                .forEach((query, records) ->
-                        records.ifPresent(
-                                found -> all.add(new Reading(query.bounds, query.count, found))));
-        return all;
-    }
-
-    /** With the readings of an earlier run, and no source yet. */
-    public static Writes ofDatabase(StoredKeys keys, List<Reading> readings) {
-        Map<Query, Optional<List<StoredWrite>>> read = new HashMap<>();
-        readings.forEach(it -> read.put(new Query(it.bounds, it.count), Optional.of(it.records)));
-        return new Writes(Optional.of(new Database(keys, RecordSource.NONE, read)), List.of());
     }
 
     public Optional<StoredKeys> keys() {

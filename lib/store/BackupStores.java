@@ -87,23 +87,12 @@ public final class BackupStores {
         }
     }
 
-    /**
-     * What a listing shows of a backup.
-     *
-     * @param etags they change with the contents of its files
-     */
-    public record Stamp(List<String> etags, long bytes) {}
 
-    /** Empty if a file of the backup is missing. */
-    public static Optional<Stamp> stamp(Connection connection, String url) {
+    /** The compressed size of a backup in bytes, or 0 if its data file is missing. */
+    public static long size(Connection connection, String url) {
         try (StoreReader reader = new StoreReader(connection, StoreReader.QUICK)) {
-            var files = connection.ask("listing " + url, () -> reader.objects(url));
-            var data = files.get(BackupFiles.DATA);
-            var meta = files.get(BackupFiles.META);
-            if (data == null || meta == null || data.eTag() == null || meta.eTag() == null) {
-                return Optional.empty();
-            }
-            return Optional.of(new Stamp(List.of(data.eTag(), meta.eTag()), data.size()));
+            var data = connection.ask("listing " + url, () -> reader.objects(url)).get(BackupFiles.DATA);
+            return data == null ? 0 : data.size();
         }
     }
 

@@ -34,6 +34,7 @@ public record Call(
                     "stop_api_servers",
                     "start_api_servers",
                     "pause_etcd",
+                    "stop_manager",
                     "stop_etcd",
                     "start_etcd",
                     "start_quorum",

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -214,9 +215,18 @@ public record EtcdData(
         return of("").id();
     }
 
-    /** Writes the folder member. Its database lacks the last write. */
+    /**
+     * Writes the folder member. Its database lacks the last write, unless it was restored with it.
+     */
     void write(Path folder) throws IOException {
-        byte[] database = with(keys.subList(0, Math.max(0, keys.size() - 1))).database();
+        byte[] database =
+                with(keys.subList(
+                                0,
+                                Math.clamp(
+                                        keys.size() - 1,
+                                        Math.min(bump.keys, keys.size()),
+                                        keys.size())))
+                        .database();
         Files.write(
                 Files.createDirectories(folder.resolve("member/snap")).resolve("db"),
                 damaged.contains(Part.DATABASE) ? noise() : database);
@@ -289,6 +299,8 @@ public record EtcdData(
     static List<String> replay(Path folder) throws IOException {
         List<String> keys = new ArrayList<>(keysIn(MemberFiles.database(folder)));
         long applied = Revisions.verify(MemberFiles.database(folder)).applied();
+        // A compaction has removed the records of some entries.
+        keys.addAll(0, Collections.nCopies((int) Math.max(0, applied - keys.size()), NO_WRITE));
         NavigableMap<Long, String> logged = new TreeMap<>();
         try (ImageFile file = new ImageFile(folder.resolve("data/member/wal/" + SEGMENT))) {
             new LogRecords(

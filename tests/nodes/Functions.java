@@ -62,6 +62,7 @@ record Functions(
                     onManifests(call, node -> done(() -> machines.host(node).isApiStopped = true));
             case "start_api_servers" -> startApiServers(call);
             case "pause_etcd" -> pause(call, etcd);
+            case "stop_manager" -> stopManagers(call, etcd);
             case "stop_etcd" ->
                     then(pause(call, etcd), () -> onNodes(call, node -> detach(etcd, node)));
             case "start_etcd" -> start(call, etcd);
@@ -101,7 +102,6 @@ record Functions(
                     "save_members",
                     "keep_backup",
                     "keep_replay_programs",
-                    "remove_empty_keys",
                     "set_files_aside",
                     "detach_unused",
                     "registered_nodes",
@@ -231,9 +231,13 @@ record Functions(
         }
     }
 
+    private Exit stopManagers(Call call, String etcd) {
+        return endPods(call, etcd, node -> machines.host(node).pod(etcd).isStopped = true);
+    }
+
     private Exit releaseFailed(Call call, String etcd) {
         return then(
-                endPods(call, etcd, node -> machines.host(node).pod(etcd).isStopped = true),
+                stopManagers(call, etcd),
                 () -> tryOnNodes(call, node -> unmount(call, etcd, node)));
     }
 

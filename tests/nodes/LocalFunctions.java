@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
     /** Empty if the simulated nodes must run it too. */
     Optional<Exit> run() throws Exception {
-        if (call.is("pause_etcd", "start_etcd")) {
+        if (call.is("pause_etcd", "stop_manager", "start_etcd")) {
             for (LocalMember member : members()) {
-                member.isStopped = call.is("pause_etcd");
+                member.isStopped = !call.is("start_etcd");
                 if (member.isStopped || !member.runs()) {
                     member.kill();
                 }
@@ -68,7 +68,6 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "set_aside",
                     "set_files_aside",
                     "has_ended_at",
-                    "file_stamp",
                     "keep_replay_programs",
                     "last_entries",
                     "find_entries",

@@ -205,7 +205,6 @@ abstract class NodesContract {
                         "save_members " + A,
                         "call_node " + A + " log_here 3",
                         "call_nodes " + A + " -- sync",
-                        "call_nodes " + A + " -- remove_empty_keys",
                         "call_node " + A + " compact_here " + revision(),
                         "defragment " + A,
                         "call_node " + A + " disarm_here")) {

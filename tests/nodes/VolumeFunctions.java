@@ -23,7 +23,6 @@ record VolumeFunctions(
             Set.of(
                     "check_files",
                     "fetch_member",
-                    "file_stamp",
                     "fetch_wal",
                     "fetch_database",
                     "replay_member",
@@ -52,7 +51,6 @@ record VolumeFunctions(
                 return checkFiles(disk.data.get(call.argument(1)));
             }
             case "fetch_member" -> fetchMember(Path.of(call.argument(0), "data"));
-            case "file_stamp" -> call.succeed(disk.files(call.argument(1)).toString());
             case "fetch_wal" -> fetchWal(Path.of(call.argument(0)));
             case "fetch_database" -> {
                 if (!member.runs() || !member.pod().hasServed) {

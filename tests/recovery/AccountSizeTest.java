@@ -89,7 +89,7 @@ class AccountSizeTest extends RebuildFixture {
         Harness.Ran ran = recover(options).mustEnd("partial", 21);
 
         assertTrue(ran.reasons("main").contains("DUPLICATE_MEMBER"), ran.shown());
-        assertFalse(calls().contains("write_first_state"), calls());
+        assertFalse(calls().contains("stage_database"), calls());
     }
 
     private List<String> membersMadeBeforeApi(World world) {
@@ -104,11 +104,6 @@ class AccountSizeTest extends RebuildFixture {
     void after_a_switch_the_third_member_gets_its_volumes_once_the_API_is_back() {
         assertEquals(List.of("a", "b"), membersMadeBeforeApi(ALL_LOST));
         assertEquals(List.of("a", "b", "c"), account.membersMade());
-    }
-
-    @Test
-    void a_rejoin_has_all_volumes_so_that_every_name_resolves() {
-        assertEquals(List.of("b", "c"), membersMadeBeforeApi(TWO_LOST));
     }
 
     @Test

@@ -31,7 +31,7 @@ class CancelledGoBackTest extends RebuildFixture {
         recover(command).mustEnd("refused", 20);
         assertTrue(recover("--yes").code() >= 20);
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
-        assertEquals(List.of("survivors", "running_cluster"), ran.texts("rebuilds", "from"));
+        assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
         assertNoKeyLost("main");
     }
 

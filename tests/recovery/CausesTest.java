@@ -400,11 +400,11 @@ class CausesTest extends RecoverFixture {
     }
 
     @Test
-    void damaged_members_without_a_quorum_rejoin_the_intact_one() throws IOException {
+    void damaged_members_without_a_quorum_get_the_data_of_the_intact_one() throws IOException {
         replay("two-damaged");
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals("[\"b\",\"c\"]", ran.json().at("/recovery/discarded").toString());
-        assertTrue(calls().matches(".*set_aside.*set_aside.*write_first_state.*"), calls());
+
         assertNoKeyLost("main");
     }
 

@@ -337,42 +337,48 @@ class ChoiceOfDataTest extends ModelFixture {
     }
 
     @Test
-    void neither_does_one_that_this_recovery_has_restored() throws Exception {
+    void the_data_of_a_survivor_that_is_deleted_after_it_was_saved_is_kept() throws Exception {
         start("CURRENT NO_VOLUME NO_VOLUME", "OLDER", "MISSING", Load.BUSY);
         Hook deletion =
                 outage.nodes
-                        .on("start_quorum")
+                        .on("stage_database")
                         .nth(1)
-                        .before(call ->
-                                outage.account
-                                        .ec2()
-                                        .deleteVolume(request -> request.volumeId(main("a"))));
+                        .instead(call -> {
+                            outage.account
+                                    .ec2()
+                                    .detachVolume(request -> request.volumeId(main("a")));
+                            outage.account.cloud().clock().advance(Duration.ofMinutes(10));
+                            outage.account.deleteVolumes(List.of(main("a")));
+                            return NodeCommands.Exit.FAILURE;
+                        });
 
         outage.mayStartInVain = true;
-        confirm().mustEnd("partial", 21);
+        confirm();
         assertTrue(deletion.hasApplied());
         new AdviceFollower(outage).follow();
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "NO_VOLUME, MISSING, member_files",
-        "NO_VOLUME, OLDER, member_files",
-        "CURRENT, OLDER, survivors"
-    })
+    @CsvSource({"NO_VOLUME, MISSING", "NO_VOLUME, OLDER", "CURRENT, OLDER"})
     void a_survivor_whose_database_arrives_damaged_is_treated_as_damaged(
-            String second, String set, String source) {
+            String second, String set) {
         start("CURRENT NO_VOLUME " + second, set, "OLDER", Load.BUSY);
         outage.nodes
                 .on(call -> call.is("fetch_member") && call.argument(1).equals(main("a")))
                 .after(call -> damageDatabaseIn(Path.of(call.argument(0))));
         onAllNodes("pause_etcd");
+        // Its node sees the damage only when etcd starts.
+        outage.nodes
+                .on("start_etcd")
+                .nth(1)
+                .before(call ->
+                        change("a", data -> data.damaged(Combination.Damage.DATABASE.parts())));
         outage.mayStopApi = true;
 
         Harness.Ran plan = outage.recover();
         assertTrue(plan.texts("data_copies", "kind").contains("damaged_member"), plan.shown());
-        assertEquals(List.of(source), plan.texts("rebuilds", "from"), plan.shown());
+        assertEquals(List.of("member_files"), plan.texts("rebuilds", "from"), plan.shown());
         assertRecovers(Combination.ALL);
     }
 

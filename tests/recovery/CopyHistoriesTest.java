@@ -144,8 +144,8 @@ class CopyHistoriesTest extends ModelFixture {
                         .tags(own.tags())
                         .tag("etcd-ops/set", "later")
                         .tag("etcd-ops/source-volume", former.id());
-        outage.volumes.put(later.id(), outage.data("main", "a", 0).with(OLD_KEYS));
         outage.account.cloud().put(later);
+        outage.volumes.put(later.id(), outage.data("main", "a", 0).with(OLD_KEYS));
 
         assertKeepsLateKeysAndNames(later.id());
     }

@@ -130,7 +130,7 @@ class CopyListTest extends ModelFixture {
         Harness.Ran ran = confirm().mustEnd("partial", 21);
 
         assertEquals(List.of(RecoverFixture.main("b")), ran.texts("excluded_copies", "name"));
-        assertFalse(outage.nodes.changes.contains("write_first_state"), ran.shown());
+        assertFalse(outage.nodes.changes.contains("switch_member"), ran.shown());
     }
 
     @Tag("slow")

@@ -35,13 +35,12 @@ class DuringUpgradeTest extends RebuildFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {OLDER_NODE, "main.client-urls=https://api.internal.example.com:4001"})
-    void a_rejoin_does_not_leave_its_last_member_to_a_leader_that_cannot_add_it(String line) {
+    void a_switch_does_not_leave_its_last_member_to_a_leader_that_cannot_add_it(String line) {
         start(SURVIVOR);
-        // A bump would give the last member its data.
-        nodes.on("restore_support").answer("restore");
+
         reportOnAllNodes(line);
         recover(confirming()).mustEnd("done", 0);
-        assertEquals(2, Collections.frequency(nodes.changes, "write_first_state"), calls());
+        assertEquals(1, Collections.frequency(nodes.changes, "write_first_state"), calls());
         assertNoKeyLost("main");
     }
 

@@ -57,7 +57,7 @@ class FailedSafetySnapshotsTest extends ModelFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "DAMAGED CURRENT DAMAGED, set_aside, 7",
+        "DAMAGED CURRENT DAMAGED, switch_member, 7",
         "DAMAGED CURRENT CURRENT, set_aside, 7",
         "FAILED CURRENT CURRENT, release_failed, 7",
         "DAMAGED, switch_member, 5"

@@ -221,7 +221,6 @@ class FailingProgramsTest {
                     check_files vol-1 damaged any                           ; 65 ; stat
                     wal_file vol-1 still 1 >out && cksum <out               ; 0  ; sort
                     member_files vol-1 still >out && cksum <out             ; 0  ; find
-                    file_stamp vol-1 still                                  ; 0  ; stat
                     list_keys /                                             ; 0  ; etcdctl
                     page_checksums 9                                        ; 0  ; base64
                     key_checksums 9 /                                       ; 0  ; tr

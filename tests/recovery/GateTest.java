@@ -51,10 +51,8 @@ class GateTest extends ModelFixture {
     void a_plain_yes_does_not_leave_a_newer_backup_behind() {
         start("NO_VOLUME NO_VOLUME BEHIND", "OLDER", "NEWER");
 
-        Harness.Ran ran = outage.recover("--yes").mustEnd("refused", 20);
+        outage.recover("--yes").mustEnd("done", 0);
 
-        assertEquals(List.of(), outage.nodes.changes);
-        outage.recover("--yes", "--plan", ran.planId()).mustEnd("done", 0);
         assertEquals(Combination.keys(IN_BACKUP), outage.keys());
     }
 

@@ -40,18 +40,19 @@ class InterruptedRebuildTest extends RebuildFixture {
         assertEquals(6, nodes.changes.stream().filter("switch_member"::equals).count(), calls());
     }
 
-    static Stream<String> ofRejoin() {
-        return Kills.sample(List.of("start_etcd", "stop_api_servers", "write_first_state"), 3);
+    static Stream<String> ofSurvivor() {
+        return Kills.sample(
+                List.of("start_etcd", "stage_database", "stop_api_servers", "switch_member"), 3);
     }
 
     @ParameterizedTest
-    @MethodSource("ofRejoin")
-    void a_rejoin_continues_after_a_kill(String function) {
+    @MethodSource("ofSurvivor")
+    void a_switch_to_a_survivor_continues_after_a_kill(String function) {
         start(SURVIVOR);
         killAfter(function, confirming());
         recover("--yes").mustEnd("done", 0);
         assertEquals(2, account.made().size());
-        assertEquals(1, nodes.changes.stream().filter("write_first_state"::equals).count());
+
         assertNoKeyLost("main");
     }
 

@@ -61,10 +61,11 @@ class LastLinesTest extends ModelFixture {
         assertEquals(
                 List.of(
                         "Cluster         k8s.mycompany.tld in eu-central-1, account 123456789012",
-                        "Recovery point  The data of survivor a",
+                        "Recovery point  The database of member a, plus 1 later write from the WAL of a,",
+                        "                which was read to its end",
                         "Data loss       None if member a was up to date.",
                         "Kubernetes API  Down."),
-                last(4, screen));
+                last(5, screen));
     }
 
     @Test
@@ -104,7 +105,7 @@ class LastLinesTest extends ModelFixture {
                         "Kept copy       member a, last write " + ModelOutage.timeOf(7),
                         "Other writes    S3 backup " + backup + ", last write",
                         ModelOutage.timeOf(5) + "\n  Only there",
-                        "  Only there    3 objects: 2 secrets, 1 pods; 1 WAL write not compared",
+                        "  Only there    3 objects: 2 secrets, 1 pods",
                         "  To keep it    --to " + backup,
                         "account 123456789012",
                         "Recovery point",

@@ -52,6 +52,6 @@ class ManifestKindsTest extends RebuildFixture {
         start(SURVIVOR);
         reportOnAllNodes(read.split("\n"));
         assertEquals(
-                List.of("survivors"), recover().mustEnd("planned", 0).texts("rebuilds", "from"));
+                List.of("member_files"), recover().mustEnd("planned", 0).texts("rebuilds", "from"));
     }
 }

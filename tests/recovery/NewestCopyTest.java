@@ -93,7 +93,9 @@ class NewestCopyTest extends ModelFixture {
                 Duration.ofSeconds(named.json().at("/recovery/age_s").asLong()).toDays(),
                 named.shown());
         assertTrue(screen().contains("30d old rolled back"));
-        outage.recover("--yes").mustEnd("refused", 20);
+        assertEquals(
+                keysAtRollback > faults.keysInSet(),
+                outage.recover().warnings().contains("NEWEST_SET"));
         assertRecovers(faults.keysInSet());
     }
 
@@ -113,7 +115,8 @@ class NewestCopyTest extends ModelFixture {
     @Tag("ci")
     @Test
     void a_plain_yes_refuses_and_prints_the_command_for_the_same_plan() {
-        start(ALL_LOST, "OLDER", "NEWER");
+        start("DAMAGED", "OLDER", "NEWER");
+        change("a", data -> data.damaged(Combination.Damage.BOTH.parts()));
         Harness.Ran plan = outage.recover();
 
         Harness.Ran refused = outage.recover("--yes").mustEnd("refused", 20);

@@ -8,8 +8,6 @@ import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Worlds;
 
@@ -24,46 +22,9 @@ import java.util.Set;
 /** The operator confirms the data. Any method that keeps it may follow in the same run. */
 @Tag("ci")
 class OtherMethodTest extends ModelFixture {
-    private static final String TWO_PEERS =
-            "[{\"peerURLs\":[\"https://a:2380\"]},{\"peerURLs\":[\"https://b:2380\"]}]";
 
     private static final String UNREACHABLE =
             "main.log={\"msg\":\"prober detected unhealthy status\",\"remote-peer-id\":\"%s\"}";
-
-    private void startWithRemovedMember() {
-        start("CURRENT DAMAGED NO_VOLUME", "OLDER", "OLDER");
-        outage.nodes.on("known_members").answer(TWO_PEERS);
-    }
-
-    @Test
-    void a_rejoin_that_cannot_work_is_followed_by_a_switch_to_the_same_data() {
-        startWithRemovedMember();
-        Harness.Ran ran = confirm().mustEnd("done", 0);
-        assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
-        assertEquals(Combination.keys(Combination.ALL), outage.keys());
-    }
-
-    @Test
-    void a_member_list_that_is_still_being_replayed_does_not_end_the_rejoin() {
-        start("CURRENT DAMAGED NO_VOLUME", "OLDER", "OLDER");
-        outage.nodes.on("known_members").nth(1).answer(TWO_PEERS);
-        confirm().mustEnd("done", 0);
-        assertFalse(outage.nodes.changes.contains("stage_database"), "it switched method");
-        assertEquals(Combination.keys(Combination.ALL), outage.keys());
-    }
-
-    @Test
-    void a_plain_yes_records_the_failed_method_and_asks_for_the_next() {
-        startWithRemovedMember();
-        String[] command = confirming();
-        outage.nodes.on("keep_backup").nth(1).after(call -> outage.nodes.kill());
-        outage.nodes.unlessKilled(() -> outage.recover(command));
-        outage.recover("--yes").mustEnd("partial", 21);
-        assertTrue(outage.recover("--yes").errors().contains("LOSS_NOT_CONFIRMED"));
-        assertFalse(outage.nodes.changes.contains("stage_database"));
-        assertTrue(screen().contains("formed no quorum with their present ids"));
-        assertRecovers(Combination.ALL);
-    }
 
     @Test
     void a_method_that_would_lose_more_needs_another_confirmation() {
@@ -76,7 +37,7 @@ class OtherMethodTest extends ModelFixture {
                 .nth(1)
                 .before(call -> change("a", data -> data.damaged(Combination.Damage.BOTH.parts())));
         confirm().mustEnd("partial", 21);
-        assertFalse(outage.nodes.changes.contains("stage_database"));
+        assertFalse(outage.nodes.changes.contains("switch_member"));
         assertRecovers(1);
     }
 
@@ -121,25 +82,6 @@ class OtherMethodTest extends ModelFixture {
         Harness.Ran ran = outage.recover();
         assertTrue(ran.texts("causes", "code").contains("PEERS_UNREACHABLE"), ran.shown());
         assertFalse(ran.next().toString().contains("--to vol-"), ran.shown());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"etcd process exited", "starting controller iteration"})
-    void a_survivor_that_is_killed_is_not_switched_whatever_its_log_shows(String logLine) {
-        start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
-        Member survivor = outage.nodes.member("main", "a");
-        outage.nodes
-                .on("write_first_state")
-                .nth(1)
-                .after(call -> {
-                    survivor.pod().isCrashing = true;
-                    survivor.host().reported.add("main.log=" + logLine);
-                });
-        confirm().mustEnd("partial", 21);
-        String screen = screen();
-        assertFalse(screen.contains("formed no quorum with their present ids"), screen);
-        assertFalse(
-                outage.nodes.changes.contains("stage_database"), outage.nodes.changes::toString);
     }
 
     @Test
@@ -205,7 +147,7 @@ class OtherMethodTest extends ModelFixture {
     }
 
     @Test
-    void a_rejoin_under_the_quota_alarm_needs_one_confirmation() {
+    void a_switch_under_the_quota_alarm_needs_one_confirmation() {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
         outage.main().alarms.add("NOSPACE");
         assertRecovers(Combination.ALL);
@@ -213,7 +155,7 @@ class OtherMethodTest extends ModelFixture {
     }
 
     @Test
-    void a_rejoin_of_events_leaves_the_API_servers_running() {
+    void a_switch_of_events_leaves_the_API_servers_running() {
         outage =
                 new ModelOutage(
                         Combination.parse(
@@ -223,7 +165,11 @@ class OtherMethodTest extends ModelFixture {
                                 world.without(Worlds.volumeId(Worlds.CLUSTER, "events", "b"))
                                         .without(Worlds.volumeId(Worlds.CLUSTER, "events", "c")));
         assertRecovers(Combination.ALL);
-        assertFalse(outage.nodes.changes.contains("stop_api_servers"));
+        assertEquals(
+                List.of("stop_manager", "switch_member", "switch_member"),
+                outage.nodes.changes.stream()
+                        .filter(call -> call.matches("stop_.*|switch_member"))
+                        .toList());
         assertTrue(
                 outage.nodes
                         .quorum("events")

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.Fault;
-import practice.Worlds;
 
 import support.Harness;
 
@@ -31,7 +30,7 @@ class PresentStateTest extends RebuildFixture {
 
         Harness.Ran plan = recover();
 
-        assertEquals(0, plan.json().get("rebuilds").size(), plan.shown());
+        assertEquals(List.of("member_files"), plan.texts("rebuilds", "from"), plan.shown());
         assertEquals("a", plan.json().at("/recovery/survivors/0").asString(), plan.shown());
     }
 
@@ -45,27 +44,6 @@ class PresentStateTest extends RebuildFixture {
         Hook disarm = nodes.on("disarm_here", "disarm_corrupt");
         recover("--yes").mustEnd("refused", 20);
         assertFalse(disarm.hasApplied(), calls());
-    }
-
-    @Test
-    void a_rejoin_checks_the_survivor_before_it_stops_the_API_servers() {
-        start(SURVIVOR);
-        reportOnAllNodes("lacks_curl=yes");
-        recover(confirming()).mustEnd("refused", 20);
-        forgetReported();
-        nodes.on("known_members")
-                .answer(
-                        "[{\"peerURLs\":[\"https://etcd-a.internal."
-                                + Worlds.CLUSTER
-                                + ":2380\"]}]");
-
-        recover(confirming()).mustEnd("done", 0);
-
-        assertTrue(calls().matches(".*stage_database.*stop_api_servers.*"), calls());
-        assertFalse(
-                calls().matches(".*(stop_api_servers.*stage_database|write_first_state).*"),
-                calls());
-        assertNoKeyLost("main");
     }
 
     @ParameterizedTest
@@ -126,12 +104,16 @@ class PresentStateTest extends RebuildFixture {
         Hook failing = nodes.on("switch_member").fail();
         recover(confirming("--to", BACKUP)).mustEnd("partial", 21);
         failing.remove();
+        List<String> earlier =
+                account.cloud().snapshots().stream()
+                        .map(each -> each.tags().get("etcd-ops/set"))
+                        .toList();
         damage("b", "c");
 
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
 
-        assertEquals("survivors", ran.json().at("/rebuilds/0/from").asString());
-        assertEquals(0, ran.json().get("undo").size(), ran.shown());
+        assertEquals(1, ran.json().get("undo").size(), ran.shown());
+        assertFalse(earlier.contains(ran.json().get("return_set").asString()), ran.shown());
         assertNoKeyLost("main");
     }
 }

@@ -31,7 +31,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
         long before = revision();
         cause("lose b c");
         Harness.Ran ran = confirm().mustEnd("done", 0);
-        assertEquals(List.of("survivors", "running_cluster"), ran.texts("rebuilds", "from"));
+        assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));
         assertRecovered(ALL_KEYS);
         assertTrue(revision() > before + 1_000_000, "the revision is bumped");
         assertTrue(shell("on_any_node etcdctl lease list").contains(lease));

@@ -9,6 +9,7 @@ import static support.RestoreFixture.C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import practice.StateStore;
@@ -17,13 +18,11 @@ import practice.Worlds;
 
 import support.Harness;
 
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** recover without a snapshot set, recover --to and the revision bump, with simulated nodes. */
 @Tag("ci")
@@ -31,68 +30,62 @@ class RebuildTest extends RebuildFixture {
     private static final String NODE_A = Worlds.instanceId(C, "a");
 
     @Test
-    void exactly_a_quorum_joins_the_survivor_while_the_API_servers_are_off() {
+    void a_survivor_without_a_snapshot_set_needs_only_a_plain_yes() {
         start(SURVIVOR);
         String plan = screen();
-        for (String part : List.of("survivor a", "Not ahead of the survivor", "officially")) {
-            assertTrue(plan.contains(part), part + " in " + plan);
-        }
+        assertTrue(plan.contains("Stage the data of member a"), plan);
         assertNothingChanged();
-        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
-        assertEquals(
-                "keep_backup start_etcd stop_api_servers write_first_state"
-                        + " stop_api_servers stage_database stage_database stage_database"
-                        + " pause_etcd pause_etcd switch_member switch_member switch_member"
-                        + " start_etcd start_api_servers",
-                calls());
+
+        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+
         assertNoKeyLost("main");
         assertRestored();
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asString());
-    }
-
-    /** The restored member would exit with "invalid downgrade". */
-    @Test
-    void a_snapshot_set_of_an_earlier_etcd_version_is_not_restored_beside_the_survivor() {
-        World.Snapshot[] set =
-                Stream.of(Worlds.set("night-1", THREE, Instant.now().minusSeconds(3600)))
-                        .map(snapshot -> snapshot.tag("etcd-ops/etcd-version", "3.4.13"))
-                        .toArray(World.Snapshot[]::new);
-        start(SURVIVOR.plus(set));
-
-        recover(confirming()).mustEnd("done", 0);
-
-        assertTrue(calls().contains("write_first_state"), calls());
-        assertNoKeyLost("main");
+        assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
     }
 
     @Test
-    void blank_volumes_that_look_healthy_to_EC2_are_joined_too() {
+    void blank_volumes_that_look_healthy_to_EC2_get_the_data_of_the_survivor() {
         start(THREE);
         List.of("b", "c").forEach(member -> disk(main(member)).setAside());
         recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of(), account.made());
-        assertTrue(calls().contains("write_first_state"), calls());
+        assertRestored();
         assertNoKeyLost("main");
     }
 
     @Test
-    void a_plain_yes_does_not_rejoin_without_a_snapshot_set() {
-        start(SURVIVOR);
-
-        Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
-
-        assertEquals(List.of("LOSS_NOT_CONFIRMED"), ran.errors());
-        assertEquals(recover().next(), ran.next());
+    void a_plain_yes_restores_the_only_copy_but_does_not_go_back() {
+        start(NO_VOLUME);
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes", "--to", BACKUP).errors());
         assertNothingChanged();
+
+        recover("--yes").mustEnd("done", 0);
+        assertWentBack("main");
     }
 
     @Test
-    void a_plain_yes_does_not_restore_an_S3_backup() {
-        start(NO_VOLUME);
-        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
-        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes", "--to", BACKUP).errors());
+    void a_plain_yes_does_not_give_up_a_damaged_member() {
+        start(SURVIVOR);
+        damage("a");
+
+        assertTrue(recover("--yes").errors().contains("LOSS_NOT_CONFIRMED"));
         assertEquals("", calls());
-        assertEquals(List.of(), account.made());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing, 9999999, lacks etcd", "bump, 1000, MiB free"})
+    void a_switch_that_cannot_work_is_refused_before_any_change(
+            String support, int freeKib, String reason) {
+        start(LOST);
+        nodes.on("restore_support").answer(support);
+        nodes.volumes.freeKib = freeKib;
+
+        Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
+
+        assertTrue(ran.err().contains(reason), ran.shown());
+        assertTrue(ran.next().toString().contains("A switch is refused"), ran.shown());
+        assertNothingChanged();
     }
 
     @Test
@@ -135,12 +128,6 @@ class RebuildTest extends RebuildFixture {
     }
 
     @Test
-    void a_usable_snapshot_set_is_preferred() {
-        start(LOST);
-        assertEquals(0, recover().mustEnd("planned", 0).json().get("rebuilds").size());
-    }
-
-    @Test
     void without_any_volume_the_S3_backups_are_restored_to_encrypted_volumes() {
         World world = withFullSpec(NO_VOLUME, "      encryptedVolume: true\n");
         for (String member : List.of("a", "b", "c")) {
@@ -154,7 +141,7 @@ class RebuildTest extends RebuildFixture {
     }
 
     @Test
-    void a_lone_snapshot_after_the_backup_becomes_the_survivor() {
+    void a_lone_snapshot_that_cannot_be_read_becomes_a_volume() {
         World.Snapshot lone = startWithOnlyOneSnapshot();
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(lone.id(), ran.json().at("/recovery/source").asString(), ran.shown());

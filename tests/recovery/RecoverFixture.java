@@ -28,7 +28,6 @@ import practice.Worlds;
 import support.Harness;
 import support.RestoreFixture;
 
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,12 +182,7 @@ abstract class RecoverFixture {
         assertEquals(List.of(), nodes.changes);
         assertEquals(List.of(), account.made());
         assertEquals(account.before().snapshots().size(), account.now().snapshots().size());
-        // A plan leaves only what it has read.
-        for (File folder : home.toFile().listFiles()) {
-            assertEquals(
-                    List.of("copies"),
-                    Stream.of(folder.list()).map(name -> name.split("-")[0]).toList());
-        }
+        assertEquals(List.of(), List.of(home.toFile().list()));
     }
 
     void put(World.StoredObject object) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 class RecoverSpecTest extends RebuildFixture {
     private static final String KEY = Specs.otherKey(Worlds.REGION);
 
-    /** From snapshots, from a survivor, and one empty volume. */
+    /** A survivor with and without snapshots, and one empty volume. */
     static Stream<World> outages() {
         return Stream.of(LOST, SURVIVOR, HEALTHY.without(main("c")));
     }
@@ -60,8 +60,8 @@ class RecoverSpecTest extends RebuildFixture {
         Harness.Ran ran = recover(confirming()).mustEnd("partial", 21);
         assertTrue(account.made().isEmpty(), ran.shown());
 
-        // It stops once for each missing volume, because the spec still names the key.
-        for (int missing = 6 - account.live().size(); missing > 0; missing--) {
+        // It can stop once for each missing volume, because the spec still names the key.
+        for (int missing = 6 - account.live().size(); missing > 0 && ran.code() != 0; missing--) {
             Harness.Ran plan = harness().paste(ran.next().get(0).replace("=", " "));
             harness().paste(plan.mustEnd("planned", 0).next().get(0)).mustEnd("done", 0);
             ran = recover(confirming());

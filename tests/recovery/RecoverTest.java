@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The decisions of recover, with nodes that are simulated. */
@@ -71,12 +72,13 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void without_a_bump_it_saves_first_and_starts_a_quorum_before_the_rest() {
+    void a_quorum_is_switched_to_the_survivor_before_the_third_member_is_added() {
         start(LOST);
-        nodes.on("restore_support").answer("restore");
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
-                "save_members keep_backup stop_etcd start_quorum start_api_servers start_all",
+                "keep_backup start_etcd stage_database stage_database stop_api_servers pause_etcd"
+                        + " switch_member switch_member start_etcd start_api_servers"
+                        + " start_etcd pause_etcd set_aside remove_member start_etcd start_api_servers",
                 calls());
         SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asString());
@@ -89,9 +91,9 @@ class RecoverTest extends RecoverFixture {
         return Kills.sample(
                 List.of(
                         "keep_backup",
-                        "stop_etcd",
-                        "start_quorum",
-                        "start_all",
+                        "stage_database",
+                        "pause_etcd",
+                        "switch_member",
                         "api_servers_ready"),
                 2);
     }
@@ -124,7 +126,6 @@ class RecoverTest extends RecoverFixture {
             strings = {
                 "deny=ec2:CreateVolume",
                 "deny=ec2:CreateTags",
-                "deny=ec2:DetachVolume",
                 "deny=ec2:CreateSnapshots",
                 "require-tag=CreateVolume:CostCenter"
             })
@@ -160,7 +161,7 @@ class RecoverTest extends RecoverFixture {
         nodes.on("keep_backup")
                 .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         assertEquals(List.of("CHECK_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
-        assertEquals(List.of("save_members", "keep_backup"), nodes.changes);
+        assertEquals(List.of("keep_backup"), nodes.changes);
     }
 
     @Test
@@ -190,7 +191,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_recovery_that_loses_its_leader_at_the_end_fails() {
         start(LOST);
-        nodes.on(call -> call.is("api_servers_ready") && nodes.changes.contains("start_all"))
+        nodes.on(call -> call.is("api_servers_ready") && nodes.changes.contains("remove_member"))
                 .after(call -> isolateMain());
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("partial", 21).errors());
     }
@@ -211,7 +212,7 @@ class RecoverTest extends RecoverFixture {
         assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
         nodes.waits.unfulfilled().clear();
         recover("--yes").mustEnd("partial", 21);
-        assertEquals(Set.of("wait_for_leader"), Set.copyOf(nodes.waits.unfulfilled()));
+        assertEquals(Set.of("wait_for_members"), Set.copyOf(nodes.waits.unfulfilled()));
         assertEquals(1, account.made().size());
     }
 
@@ -249,13 +250,13 @@ class RecoverTest extends RecoverFixture {
     void it_stops_if_the_survivor_is_lost_after_the_confirmation() {
         start(LOST);
         nodes.on("restore_support").answer("restore");
-        nodes.on("stop_etcd").nth(1).after(call -> account.deleteVolumes(List.of(main("a"))));
-        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
+        nodes.on("keep_backup").nth(1).after(call -> loseMain("a"));
+        assertEquals(List.of("PLAN_DIFFERS"), recover("--yes").errors());
         Harness.Ran again = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of(), account.made());
         Harness.Ran ran = recover("--yes", "--plan", again.planId()).mustEnd("done", 0);
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
-        assertNoKeyLost("main");
+        assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
     }
 
     @Test
@@ -272,7 +273,7 @@ class RecoverTest extends RecoverFixture {
     void a_backup_of_the_restored_data_is_not_offered_as_newer() {
         start(LOST);
         World.StoredObject backup = backupOfNow();
-        nodes.on("start_all").after(call -> put(backup));
+        nodes.on("start_api_servers").after(call -> put(backup));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertEquals("older", ran.json().at("/recovery/s3_backup").asString());
     }
@@ -280,9 +281,9 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_step_without_effect_is_not_repeated() {
         start(LOST);
-        nodes.on("stop_etcd").answer();
+        nodes.on("pause_etcd").answer();
         assertEquals(List.of("STEP_REPEATS"), recover("--yes").mustEnd("partial", 21).errors());
-        assertEquals(1, nodes.changes.stream().filter("stop_etcd"::equals).count());
+        assertEquals(1, nodes.changes.stream().filter("pause_etcd"::equals).count());
     }
 
     @Test
@@ -395,7 +396,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void the_safety_set_is_protected_and_named_in_the_comparison() {
         start(LOST);
-        killAfter("stop_etcd", "--yes");
+        killAfter("switch_member", "--yes");
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         List<String> kept =
                 account.cloud().snapshots().stream()
@@ -406,15 +407,15 @@ class RecoverTest extends RecoverFixture {
         String newSet = ran.json().get("new_set").asString();
         assertTrue(newSet.startsWith("data-confirmed-") && kept.contains(newSet), kept.toString());
         List<String> safety = kept.stream().filter(set -> !set.equals(newSet)).toList();
-        assertEquals(1, safety.size());
-        String sets = "--set " + safety.get(0) + " --not-in " + newSet;
+        String saved = ran.json().get("return_set").asString();
+        assertTrue(safety.contains(saved), kept.toString());
+        String sets = "--set " + saved + " --not-in " + newSet;
         assertTrue(ran.next().get(2).contains(sets), ran.next().toString());
     }
 
     @Test
-    void without_a_bump_progress_reports_the_API_before_the_last_member() {
+    void progress_reports_the_API_before_the_last_member() {
         start(LOST);
-        nodes.on("restore_support").answer("restore");
         List<String> expected = new ArrayList<>(recover().texts("planned_steps", "does"));
         expected.add(
                 expected.indexOf("start the API servers of the quorum") + 1,
@@ -422,7 +423,7 @@ class RecoverTest extends RecoverFixture {
         nodes.on("start_api_servers").nth(1).after(call -> assertEquals(1, account.made().size()));
         List<String> shown =
                 recover("--yes").errLines().stream()
-                        .filter(line -> line.matches("(Step \\d+/10|Ready) .*"))
+                        .filter(line -> line.matches("(Step \\d+/13|Ready) .*"))
                         .map(line -> line.replaceFirst(".*?] +", ""))
                         .toList();
         assertEquals(expected, shown);
@@ -456,19 +457,21 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void without_a_quorum_it_waits_only_for_the_snapshot_of_the_survivor() {
-        start(LOST, RestoreFixture.quick().snapshotTakes(Duration.ofSeconds(10)));
-        String progress = recover("--yes").mustEnd("done", 0).err();
-        assertTrue(
-                progress.matches(
-                        "(?s).*\\(main a\\) as (snap-\\w+).*Waiting to read \\1 \\(\\d+%\\)\nStep 3.*"),
-                progress);
+    void a_survivor_is_read_on_its_node_without_waiting_for_a_snapshot() {
+        start(LOST, RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(10)));
+        killAfter("start_api_servers", "--yes");
+        assertEquals(
+                Set.of("pending"),
+                account.cloud().snapshots().stream()
+                        .filter(snapshot -> !"s1".equals(snapshot.tags().get("etcd-ops/set")))
+                        .map(World.Snapshot::state)
+                        .collect(Collectors.toSet()));
     }
 
     @Test
     void the_initialization_rate_applies_to_restored_volumes_and_not_to_empty_ones() {
-        start(LOST.without(Worlds.volumeId(C, "events", "c")));
-        recover("--yes", "--init-rate", "200").mustEnd("done", 0);
+        start(LOST.without(main("a")).without(Worlds.volumeId(C, "events", "c")));
+        recover(confirming("--init-rate", "200")).mustEnd("done", 0);
         List<String> rates =
                 account.cloud().journal().stream()
                         .filter(call ->
@@ -477,7 +480,7 @@ class RecoverTest extends RecoverFixture {
                                 call.parameters().getOrDefault("VolumeInitializationRate", "none"))
                         .sorted()
                         .toList();
-        assertEquals(List.of("200", "200", "none"), rates);
+        assertEquals(List.of("200", "200", "200", "none"), rates);
     }
 
     @Test

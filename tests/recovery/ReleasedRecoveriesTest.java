@@ -367,6 +367,17 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
     @Tag("ci")
     @Test
+    void a_restore_of_volumes_is_finished_although_a_switch_would_not_fit() throws IOException {
+        RecordedState state = loadRecord("8625c4a7-restore-volumes", 12);
+        nodes.volumes.freeKib = 1000;
+
+        recover(JSON.treeToValue(state.latest("command"), String[].class)).mustEnd("done", 0);
+
+        assertNoKeyLost("main");
+    }
+
+    @Tag("ci")
+    @Test
     void a_recorded_go_back_is_aborted_between_its_switches() throws IOException {
         a_recorded_go_back_is_aborted_until_its_data_has_served("5219737-go-back", 25);
     }

@@ -65,7 +65,7 @@ class RepeatedGoBackTest extends RebuildFixture {
     void a_later_outage_is_planned_from_the_present_state(String function) {
         interruptAfter(function);
         damage("b", "c");
-        assertTrue(recover().texts("rebuilds", "from").contains("survivors"));
+        assertTrue(recover().texts("rebuilds", "from").contains("member_files"));
         confirmWhatIsProposed();
         assertWentBack("main");
     }

@@ -89,7 +89,7 @@ class SilentMembersTest extends ModelFixture {
         outage.nodes
                 .on(call -> call.is("describe_node") && call.nodes().contains(a.node()))
                 .before(call -> {
-                    if (!outage.nodes.changes.contains("stop_etcd")) {
+                    if (!outage.nodes.changes.contains("pause_etcd")) {
                         areBrief.add(isBrief(call));
                     }
                 });
@@ -132,7 +132,7 @@ class SilentMembersTest extends ModelFixture {
         String[] confirming = confirming();
         Hook start =
                 outage.nodes
-                        .on("save_members")
+                        .on("keep_backup")
                         .after(call -> outage.nodes.host(peer).reported.add("main.process=7"));
         List<String> calls = new ArrayList<>();
         outage.nodes

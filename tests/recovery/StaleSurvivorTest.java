@@ -129,7 +129,8 @@ class StaleSurvivorTest extends RebuildFixture {
     private void startWith(World world, String backup) {
         start(with(world, DATA, backup), RestoreFixture.quick(), etcd.served(images));
         nodes.members("main").forEach(member -> member.pod().hasServed = false);
-        nodes.on("fetch_member").answer();
+        nodes.on("fetch_member")
+                .instead(call -> sendFilesOfA(call.argument(1), Path.of(call.argument(0))));
         realWal =
                 nodes.on("fetch_wal")
                         .instead(call -> {
@@ -140,6 +141,25 @@ class StaleSurvivorTest extends RebuildFixture {
                             }
                             return Exit.SUCCESS;
                         });
+    }
+
+    /** The files of the other members, and of a damaged one, are lost. */
+    private Exit sendFilesOfA(String volume, Path to) {
+        if (volume.equals(main("a")) && disk(volume).current().orElseThrow().damaged().isEmpty()) {
+            String script = "mkdir -p \"$1\" && cp -R \"$0\"/data/token-1/member \"$1\"";
+            assertEquals(
+                    0,
+                    assertDoesNotThrow(() ->
+                                    Processes.run(
+                                            Checkout.root(),
+                                            "sh",
+                                            "-c",
+                                            script,
+                                            etcd.mountPoint("vol-a").toString(),
+                                            to.resolve("data").toString()))
+                            .code());
+        }
+        return Exit.SUCCESS;
     }
 
     private Harness.Ran assertPlans(String from, String loss) {
@@ -172,7 +192,7 @@ class StaleSurvivorTest extends RebuildFixture {
     void a_survivor_is_not_taken_for_as_old_as_its_snapshot() throws IOException {
         startWith(THREE.plus(snapshot("early", "a"), snapshot("late", "b")), lateBackup);
         damage("b", "c");
-        Harness.Ran plan = assertPlans("survivors", "none_if_survivor_current");
+        Harness.Ran plan = assertPlans("member_files", "none_if_survivor_current");
         assertEquals("older", plan.json().at("/recovery/s3_backup").asString());
     }
 
@@ -211,17 +231,10 @@ class StaleSurvivorTest extends RebuildFixture {
     }
 
     @Test
-    void a_copy_that_the_nodes_cannot_restore_is_announced_as_lost() {
-        startWith(ONLY_C, lateBackup);
-        nodes.on("restore_support").answer("nothing");
-        assertPlans("survivors", "possible");
-    }
-
-    @Test
     void a_survivor_that_is_read_only_after_the_confirmation_changes_the_plan() {
         startWith(ONLY_C.withVolume(main("c"), World.Volume::detached), lateBackup);
-        assertEquals(List.of("PLAN_DIFFERS"), recover(confirming()).errors());
-        assertFalse(calls().contains("write_first_state"), calls());
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover(confirming()).errors());
+        assertFalse(calls().contains("stage_database"), calls());
         assertPlans("s3_backup", "all_since_snapshot");
     }
 

@@ -35,7 +35,7 @@ class StateFileTest extends ModelFixture {
     void a_survivor_that_lists_such_a_member_keeps_its_data() {
         start("CURRENT NO_VOLUME NO_VOLUME", "MISSING", "OLDER");
         listMemberWithoutName("a");
-        assertEquals(List.of("survivors"), outage.recover().texts("rebuilds", "from"));
+        assertEquals(List.of("member_files"), outage.recover().texts("rebuilds", "from"));
         assertRecovers(Combination.ALL);
     }
 

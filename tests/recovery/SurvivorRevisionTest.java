@@ -1,7 +1,6 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
@@ -46,13 +45,13 @@ class SurvivorRevisionTest extends ModelFixture {
     }
 
     @Test
-    void a_survivor_with_all_of_another_members_WAL_needs_no_bump() {
+    void a_survivor_with_all_of_another_members_WAL_cannot_lower_the_revision() {
         start("CURRENT DAMAGED NO_VOLUME", "MISSING", "OLDER");
+        outage.nodes.on("restore_support").answer("restore");
 
         String result = recovered();
 
         assertTrue(result.contains("etcd revision Did not go back."), result);
-        assertFalse(outage.nodes.changes.contains("stage_database"));
         assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 

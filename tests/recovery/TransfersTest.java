@@ -1,7 +1,6 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,22 +67,6 @@ class TransfersTest {
     @Test
     void a_whole_archive_from_a_function_that_has_failed_is_no_copy() throws Exception {
         run("on_node() { shift && \"$@\" && false; }; ! fetch_member \"$HERE\" i-1 vol-1 token");
-    }
-
-    @Test
-    void the_stamp_changes_with_a_write_that_keeps_the_size_and_the_date() throws Exception {
-        List<String> stamps =
-                run("""
-                file_stamp vol-1 token wal && echo other 1<>"$member/snap/db" && file_stamp vol-1 token wal
-                cp -p "$member/wal/0.wal" "$HERE/old" && echo other 1<>"$member/wal/0.wal" && touch -r "$HERE/old" "$member/wal/0.wal"
-                file_stamp vol-1 token wal
-                """)
-                        .out()
-                        .lines()
-                        .toList();
-
-        assertEquals(stamps.get(0), stamps.get(1));
-        assertNotEquals(stamps.get(0), stamps.get(2));
     }
 
     @Test

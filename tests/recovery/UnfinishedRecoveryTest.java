@@ -47,7 +47,7 @@ class UnfinishedRecoveryTest extends RecoverFixture {
 
     @Test
     void an_incident_is_closed_when_the_cluster_is_found_healthy() {
-        start(LOST);
+        start(NOTHING_SURVIVES);
         killAfter("start_api_servers", "--yes");
         Harness.Ran ran = recover().mustEnd("healthy", 0);
         assertTrue(ran.out().contains("terraform import"), "the follow-up is still shown");
@@ -55,15 +55,15 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     }
 
     @Test
-    void a_second_loss_inherits_neither_the_confirmation_nor_the_copies() {
+    void a_second_loss_does_not_inherit_the_confirmation() {
         start(LOST);
-        killAfter("start_all", "--yes");
+        killAt("start_api_servers", 2, "--yes");
         loseTheNewVolumes();
-        reportOnAllNodes("main.status=[{\"Status\":{\"header\":{\"revision\":99}}}]");
+
         Harness.Ran asked = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), asked.errors());
-        killAfter("stop_etcd", "--yes", "--plan", asked.planId());
-        assertEquals(List.of("save_members", "stop_etcd"), nodes.changes);
+        recover("--yes", "--plan", asked.planId()).mustEnd("done", 0);
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -76,7 +76,7 @@ class UnfinishedRecoveryTest extends RecoverFixture {
 
     @Test
     void a_backup_since_the_confirmation_shows_that_this_is_another_outage() {
-        start(LOST);
+        start(NOTHING_SURVIVES);
         killAfter("keep_backup", "--yes");
         assertTrue(recover().json().get("evidence").isString());
         account.cloud().clock().advance(Duration.ofHours(2));
@@ -85,13 +85,15 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     }
 
     @Test
-    void only_the_copy_that_failed_is_repeated() {
+    void a_safety_copy_that_failed_is_repeated() {
         start(LOST);
-        Hook failing = nodes.on("keep_backup", "stop_etcd").fail();
+        Hook failing = nodes.on("keep_backup", "stage_database").fail();
         recover("--yes").mustEnd("partial", 21);
         failing.remove();
-        killAfter("stop_etcd", "--yes");
-        assertEquals(List.of("save_members", "keep_backup", "stop_etcd"), nodes.changes);
+
+        recover("--yes").mustEnd("done", 0);
+
+        assertEquals(1, nodes.changes.stream().filter("keep_backup"::equals).count());
     }
 
     @Test
@@ -101,12 +103,12 @@ class UnfinishedRecoveryTest extends RecoverFixture {
                 Harness.in(account.cloud())
                         .with(Map.of("KOPS_CLUSTER_NAME", C, "HOME", otherHome.toString()));
         List<Harness.Ran> second = new ArrayList<>();
-        nodes.on("save_members")
+        nodes.on("keep_backup")
                 .after(call ->
                         second.add(
                                 other.recover(
                                         new SimulatedNodes(account, nodes.volumes), "--yes")));
-        killAfter("save_members", "--yes");
+        killAfter("keep_backup", "--yes");
         assertTrue(second.get(0).mustEnd("refused", 20).err().contains("in progress"));
     }
 
@@ -150,9 +152,9 @@ class UnfinishedRecoveryTest extends RecoverFixture {
     void losing_access_to_AWS_hides_neither_the_failed_step_nor_what_is_stopped(boolean stepFails) {
         start(LOST);
         if (stepFails) {
-            nodes.on("stop_etcd").fail();
+            nodes.on("pause_etcd").fail();
         }
-        nodes.on("stop_etcd")
+        nodes.on("pause_etcd")
                 .after(call ->
                         account.cloud().fault(Fault.next(1000, Fault.ANY, Fault.Kind.DENIED)));
         Harness.Ran ran = recover("--yes").mustEnd("partial", 21);

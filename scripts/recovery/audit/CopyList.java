@@ -54,10 +54,6 @@ public record CopyList(List<ListedCopy> all) {
                 .anyMatch(copy -> copy.message().is(ProblemCode.BACKUP_NOT_COMPARED));
     }
 
-    public boolean isAnyBackupUncompared() {
-        return all.stream().map(ListedCopy::etcd).anyMatch(this::isBackupUncompared);
-    }
-
     private Stream<ListedCopy> of(String etcd) {
         return all.stream().filter(copy -> copy.etcd().equals(etcd));
     }

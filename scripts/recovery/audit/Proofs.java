@@ -297,9 +297,10 @@ final class Proofs {
 
     /** Whether it was taken during this recovery, of a volume that has kept its files since. */
     private boolean isSafetyCopy(Item snapshot) {
-        boolean wasWiped =
+        boolean hadData =
                 now.record().of(etcd).walEnds().containsKey(snapshot.member())
-                        && isEmptyOnNode(snapshot.volume());
+                        || now.record().confirmation().survivors(etcd).contains(snapshot.member());
+        boolean wasWiped = hadData && isEmptyOnNode(snapshot.volume());
         return isTakenByRecovery(snapshot) && !wasWiped;
     }
 
@@ -312,7 +313,7 @@ final class Proofs {
                 && !isOfFailedVolume(snapshot);
     }
 
-    /** A rejoin empties a volume only after the comparison. */
+    /** A rejoin of an earlier release has emptied a volume only after the comparison. */
     private boolean wasRead(String volume) {
         return known.hasWholeWalOf(volume)
                 || now.mounted(etcd, volume)
@@ -419,7 +420,9 @@ final class Proofs {
             return kept.is(Kept.Basis.NOTHING)
                     || isDated && (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item));
         }
-        if (kept.is(Kept.Basis.BEGUN) || isBeforeRecoveryPoint(item)) {
+        if (kept.is(Kept.Basis.BEGUN)
+                || isBeforeRecoveryPoint(item)
+                || isNoLaterThanRestored(item)) {
             return true;
         }
         boolean isUnread = known.of(item.name()).isEmpty();
@@ -429,6 +432,18 @@ final class Proofs {
     /** If the kept data was not read, only its time can be compared. */
     private boolean isBeforeRecoveryPoint(Item item) {
         return kept.source().isEmpty() && kept.recoveryPoint().isPresent() && !kept.discards(item);
+    }
+
+    /** The confirmed snapshots have become the kept volume, because none could be read. */
+    private boolean isNoLaterThanRestored(Item item) {
+        return keptVolumes().anyMatch(volume -> !volume.snapshot().isEmpty())
+                && now.record()
+                        .of(etcd)
+                        .restored()
+                        .filter(point -> point.survivors().isEmpty())
+                        .map(point -> Instant.ofEpochMilli(point.at()).plus(Content.ONE_SET))
+                        .filter(item.time()::isBefore)
+                        .isPresent();
     }
 
     /** By a restore, a rollback or etcd-manager. */

@@ -90,6 +90,11 @@ public record NodeActions(
         run(List.of(etcd), call(nodes, "pause_etcd"));
     }
 
+    /** The same, while the API servers keep running. */
+    public void stopManagers(String etcd, List<String> nodes) throws Halt {
+        run(List.of(etcd), onNodes(nodes, "stop_manager"));
+    }
+
     public void stopAndDetach(String etcd, List<String> nodes) throws Halt {
         run(List.of(etcd), call(nodes, "stop_etcd"));
     }
@@ -144,10 +149,6 @@ public record NodeActions(
     /** Waits for a part of the time limit. Returns whether all have mounted a volume. */
     public boolean awaitMounts(String etcd, List<String> nodes, Duration waited) throws Halt {
         return await(etcd, call(nodes, "wait_until", "300", "have_mounted"), waited);
-    }
-
-    public void removeEmptyKeys(List<String> nodes) throws Halt {
-        run(List.of(), onNodes(nodes, "remove_empty_keys"));
     }
 
     /**

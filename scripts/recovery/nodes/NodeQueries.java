@@ -24,7 +24,6 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Registration;
-import scripts.recovery.state.Reported;
 import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.Silence;
 import scripts.recovery.state.WalScan;
@@ -326,16 +325,6 @@ public final class NodeQueries {
 
     private Optional<String> transfer(String etcd, List<String> call) {
         return commands.run(Map.of("ETCD", etcd), call, progress).failure();
-    }
-
-    /** A value that changes whenever one of these files does. */
-    public Reported<String> stamp(String etcd, MemberDisk member, String token, Part part) {
-        List<String> call = onNode(member.nodeId(), "file_stamp", member.volumeId(), token);
-        call.addAll(part.arguments());
-        NodeCommands.Output answer = ask(etcd, call);
-        return answer.isSuccess() && answer.data().size() == 1
-                ? Reported.read(answer.data().get(0))
-                : Reported.unread(answer.failure().orElse("The answer is malformed."));
     }
 
     /** Writes a compressed etcd snapshot of a running member. Returns why that failed. */

@@ -4,8 +4,6 @@ import account.Snapshot;
 
 import aws.Connection;
 
-import cluster.Facts;
-
 import history.Position;
 
 import image.Inspected;
@@ -63,15 +61,8 @@ public final class CachedReadings implements Readings {
         this.wals = new WalReader(nodes, databases);
     }
 
-    Inspection inspection(Facts facts) {
-        databases.kept().snapshots(facts.snapshots()).forEach(inspection::add);
+    Inspection inspection() {
         return inspection;
-    }
-
-    /** The next run then reads only what has changed. */
-    public void keepIn(Path evidence) {
-        databases.kept().keepSnapshots(inspection.snapshots());
-        databases.keepIn(evidence);
     }
 
     @Override

@@ -76,7 +76,7 @@ final class Costs {
     }
 
     private LocalCopy kept() throws Halt, UnusableCopy {
-        if (stakes.restore().isPresent()) {
+        if (stakes.restore().filter(restore -> !restore.awaitsMount()).isPresent()) {
             return sources.fetch(stakes.restore().get(), now);
         }
         if (stakes.kept().isPresent()) {

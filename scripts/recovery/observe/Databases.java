@@ -38,8 +38,7 @@ import java.util.stream.Stream;
 
 /**
  * Copies backups and snapshot contents to this machine, once per run, and verifies them. They
- * contain every Secret, so they are deleted when the process ends, unless its plan awaits a
- * confirmation.
+ * contain every Secret, so they are deleted when the process ends.
  */
 public final class Databases implements AutoCloseable {
 
@@ -57,20 +56,11 @@ public final class Databases implements AutoCloseable {
     private final Map<Optional<Path>, Once<Readings.Salvaged>> salvagedByBase = new HashMap<>();
     private Optional<PrivateFolder> folder = Optional.empty();
 
-    private final Handover handover;
-    private final KeptReadings kept;
-    private Optional<Path> evidence = Optional.empty();
-
     /** The latest backup stays unpacked, because a WAL may be applied to it next. */
     private Optional<OpenedBackup> unpacked = Optional.empty();
 
-    /**
-     * @param subject tells the cluster from all others
-     */
-    public Databases(Connection connection, Console console, String subject) {
+    public Databases(Connection connection, Console console) {
         PrivateFolder.sweep(PrivateFolder.parent(console.env()));
-        this.handover = new Handover(new EvidenceFolders(console.env()), subject);
-        this.kept = new KeptReadings(handover, this);
         this.connection = connection;
         this.console = console;
     }
@@ -79,48 +69,26 @@ public final class Databases implements AutoCloseable {
      * @param url of the backup's folder
      */
     LocalCopy backup(String url) throws Halt, UnusableCopy {
-        return copies.get(
-                url,
-                () -> {
-                    Optional<BackupStores.Stamp> stamp = stamp(url);
-                    long bytes = stamp.map(BackupStores.Stamp::bytes).orElse(0L);
-                    return kept.copy(
-                            stamp.map(found -> url + " " + found),
-                            copying(url, into -> download(url, bytes, into)));
-                });
+        return copies.get(url, copying(url, into -> download(url, into)));
     }
 
-    /** If the listing fails, the download says why. */
-    private Optional<BackupStores.Stamp> stamp(String url) {
+    /** Only for the progress. If the listing fails, the download says why. */
+    private long sizeOf(String url) {
         try {
-            return BackupStores.stamp(connection, url);
+            return BackupStores.size(connection, url);
         } catch (AwsFailure unknown) {
-            return Optional.empty();
+            return 0;
         }
     }
 
-    /** Shares no copy with this one, or with another run. */
+    /** Shares no copy with this one. */
     Databases scratch() {
-        return new Databases(connection, console, "scratch");
-    }
-
-    KeptReadings kept() {
-        return kept;
-    }
-
-    public void keepNothing() {
-        evidence = Optional.empty();
-    }
-
-    /** The copies are moved there when the run ends. */
-    void keepIn(Path evidenceFolder) {
-        evidence = Optional.of(evidenceFolder);
+        return new Databases(connection, console);
     }
 
     LocalCopy member(Inspected snapshot) throws Halt, UnusableCopy {
         String id = snapshot.resource();
-        return copies.get(
-                id, () -> kept.copy(Optional.of(id), copying(id, into -> extract(snapshot, into))));
+        return copies.get(id, copying(id, into -> extract(snapshot, into)));
     }
 
     Readings.Salvaged salvage(Inspected snapshot, Optional<LocalCopy> base)
@@ -134,7 +102,7 @@ public final class Databases implements AutoCloseable {
                 };
         return salvagedByBase
                 .computeIfAbsent(database, any -> new Once<>())
-                .get(id, () -> kept.salvage(Optional.of(id), base, copying(id, join)));
+                .get(id, copying(id, join));
     }
 
     /** A new private folder. */
@@ -199,14 +167,14 @@ public final class Databases implements AutoCloseable {
         }
     }
 
-    private LocalCopy download(String url, long bytes, Path into) throws IOException {
+    private LocalCopy download(String url, Path into) throws IOException {
         if (unpacked.isPresent()) {
             Files.delete(unpacked.get().database());
             unpacked = Optional.empty();
         }
         String version = OpenedBackup.recordedVersion(connection, url, into).text();
         Download shown =
-                new Download("S3", into.resolve(BackupFiles.DATA), bytes, console::progress);
+                new Download("S3", into.resolve(BackupFiles.DATA), sizeOf(url), console::progress);
         try (shown) {
             OpenedBackup opened = OpenedBackup.download(connection, url, into);
             LocalCopy copy =
@@ -262,18 +230,11 @@ public final class Databases implements AutoCloseable {
 
     @Override
     public void close() {
-        PrivateFolder temporary = folder.orElse(null);
-        try (temporary) {
-            handover.deleteEarlier();
-            if (evidence.isPresent()) {
-                handover.store(evidence.get())
-                        .ifPresent(path ->
-                                console.err()
-                                        .println(
-                                                "Kept for up to an hour, with every Secret: "
-                                                        + path));
+        try {
+            if (folder.isPresent()) {
+                folder.get().close();
             }
-        } catch (IOException | UncheckedIOException left) {
+        } catch (IOException left) {
             console.err().println("WARNING: " + left.getMessage());
         }
     }

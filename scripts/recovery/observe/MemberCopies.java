@@ -11,7 +11,6 @@ import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
-import scripts.recovery.state.Reported;
 import scripts.recovery.state.UnusableCopy;
 
 import store.BackupFiles;
@@ -21,9 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,9 +29,9 @@ import java.util.Optional;
  * files on the node stay as they are.
  */
 final class MemberCopies {
-    /** One member's files. The stamps are from before any of them was copied. */
+    /** One member's files. */
     private static final class Fetched {
-        private final Map<Part, Reported<String>> stamps = new EnumMap<>(Part.class);
+
         private Optional<Path> folder = Optional.empty();
         private boolean hasDatabase;
     }
@@ -66,27 +63,7 @@ final class MemberCopies {
                         throw ReadFailures.ofThisMachine(name, e);
                     }
                 };
-        return results.get(
-                name + base.map(LocalCopy::path),
-                () -> {
-                    Reported<String> stamp =
-                            fetched(etcd, member, token)
-                                    .stamps
-                                    .get(base.isPresent() ? Part.WAL : Part.ALL);
-                    Optional<String> key =
-                            stamp.ifRead()
-                                    .filter(any -> !isServing)
-                                    .map(found -> name + " " + member.state() + " " + found);
-                    return databases.kept().salvage(key, base, reading);
-                });
-    }
-
-    private Fetched fetched(String etcd, MemberDisk member, String token) {
-        Fetched files = fetched.computeIfAbsent(member.locationOf(token), any -> new Fetched());
-        for (Part part : List.of(Part.WAL, Part.ALL)) {
-            files.stamps.computeIfAbsent(part, any -> nodes.stamp(etcd, member, token, part));
-        }
-        return files;
+        return results.get(name + base.map(LocalCopy::path), reading);
     }
 
     void forget(MemberDisk member, String token) {
@@ -132,7 +109,7 @@ final class MemberCopies {
     /** With another database, only the WAL is copied. */
     private Path files(String etcd, MemberDisk member, String token, boolean needsDatabase)
             throws Halt, IOException {
-        Fetched files = fetched(etcd, member, token);
+        Fetched files = fetched.computeIfAbsent(member.locationOf(token), any -> new Fetched());
         if (files.folder.isEmpty()) {
             files.folder =
                     Optional.of(fetch(etcd, member, token, needsDatabase ? Part.ALL : Part.WAL));

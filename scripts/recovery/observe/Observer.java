@@ -321,7 +321,7 @@ public final class Observer {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Console silent = new Console(nowhere, nowhere, false, false, Map.of(), console.time());
         Facts facts = session.search().facts();
-        Inspection inspection = readings.inspection(facts);
+        Inspection inspection = readings.inspection();
         inspection.begin(session.connection(), silent, loader.report(), true);
         return loader.load(facts, cluster, "", inspection::withContents);
     }

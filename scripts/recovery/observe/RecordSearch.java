@@ -7,6 +7,7 @@ import cluster.EtcdCluster;
 import restore.RecoveryPoints;
 
 import scripts.recovery.plan.Planner;
+import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.MemberDisk;
@@ -55,6 +56,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
         if (now.record() != record || !now.damagedRecords().equals(stored.problems())) {
             now = observer.observe(record, stored.problems());
         }
+        settleRejoins(now);
         addWhatTheStateFilesShow(now);
         if (stored.isEmpty()) {
             addOwedBumps(now);
@@ -110,6 +112,25 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
             now.etcds().stream()
                     .filter(etcd -> etcd.isAtHome(now.facts()))
                     .forEach(etcd -> record.of(etcd.etcd()).stopped(true));
+        }
+    }
+
+    /**
+     * Releases up to 0.8.0 let empty members join the survivors. Once one has, only the bump is
+     * left. Until then, a switch takes the place of that rejoin.
+     */
+    private static void settleRejoins(Observation now) {
+        for (String etcd : now.etcdNames()) {
+            EtcdRecord record = now.record().of(etcd);
+            Optional<Rebuild> rejoin = record.begun().filter(Rebuild::rejoins);
+            if (rejoin.isPresent() && Survivors.haveNewMember(rejoin.get(), now)) {
+                // If they elect no leader, the confirmation also covers a switch.
+                Confirmation given = now.record().confirmation();
+                now.record().finish(rejoin.get());
+                now.record().confirm(given);
+            } else {
+                record.noteLoneSnapshot(now);
+            }
         }
     }
 

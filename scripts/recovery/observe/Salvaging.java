@@ -44,7 +44,8 @@ public final class Salvaging {
     /**
      * @param files with the WAL that continues their database, if they are a folder
      */
-    static Position position(LocalCopy files, RaftPosition end, long commit, boolean hasOwnDatabase)
+    private static Position position(
+            LocalCopy files, RaftPosition end, long commit, boolean hasOwnDatabase)
             throws IOException {
         Position database = ofDatabase(files);
         if (!Files.isDirectory(files.path())) {

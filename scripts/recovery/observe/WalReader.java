@@ -41,9 +41,7 @@ final class WalReader {
         String name = member.locationOf(token);
         try {
             return Optional.of(
-                    logs.get(
-                            name,
-                            () -> unlessUnchanged(etcd, member, token, "the WAL of " + name)));
+                    logs.get(name, () -> fetch(etcd, member, token, "the WAL of " + name)));
         } catch (UnusableCopy damaged) {
             return Optional.empty();
         }
@@ -51,15 +49,6 @@ final class WalReader {
 
     void forget(MemberDisk member, String token) {
         logs.forgetAllOf(member.locationOf(token));
-    }
-
-    private Log unlessUnchanged(String etcd, MemberDisk member, String token, String name)
-            throws Halt, UnusableCopy {
-        Optional<String> key =
-                nodes.stamp(etcd, member, token, NodeQueries.Part.WAL)
-                        .ifRead()
-                        .map(stamp -> name + " " + stamp);
-        return databases.kept().wal(key, () -> fetch(etcd, member, token, name));
     }
 
     private Log fetch(String etcd, MemberDisk member, String token, String name)

@@ -7,9 +7,7 @@
 //SOURCES EvidenceFolders.java
 //SOURCES FileChecks.java
 //SOURCES FollowedCluster.java
-//SOURCES Handover.java
 //SOURCES IncidentFile.java
-//SOURCES KeptReadings.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java
 //SOURCES Once.java

@@ -28,9 +28,10 @@ public enum Action {
     LAUNCH_NODES(180, Stops.NOBODY, Starts.IN_ZONES, Effect.ONLY_PREPARES),
     PROVIDE_VOLUMES(60, Stops.TO_RESTORE_VOLUME, Starts.UNMOUNTED, Effect.MAY_ADD_MEMBERS),
     STAGE(30, Stops.NOBODY, Starts.STOPPED),
-    CHECK_SURVIVORS(10, Stops.NOBODY, Starts.STOPPED),
     /** Stops the API servers, and the step's etcd clusters. */
     STOP(30, Stops.ON_NODES, Starts.NOBODY),
+    /** Stops other etcd clusters than main, while the API servers keep running. */
+    STOP_ETCD(20, Stops.ONLY_ETCD, Starts.NOBODY),
     SAVE_REPLACED_DATA(10, Stops.NOBODY, Starts.NOBODY),
     /** The first half of a revision bump. */
     COPY_AND_STOP(30, Stops.ON_NODES, Starts.NOBODY),
@@ -39,8 +40,6 @@ public enum Action {
     STOP_SWITCHED(20, Stops.ON_NODES, Starts.NOBODY),
     SWITCH_BACK(10, Stops.NOBODY, Starts.NOBODY),
     START_STOPPED(50, Stops.NOBODY, Starts.STOPPED),
-    SET_ASIDE(30, Stops.REPLACED, Starts.NOBODY),
-    FORM_QUORUM(60, Stops.NOBODY, Starts.ON_CHOSEN_DATA, Effect.FORMS_QUORUM),
     /** Starts the API servers of the quorum, before the other members are added. */
     RESUME_API(30, Stops.NOBODY, Starts.NOBODY),
     /** The only step that removes members from etcd, so that etcd-manager adds them again. */
@@ -76,6 +75,7 @@ public enum Action {
         NOBODY,
         /** Its etcd clusters and the API server, on its nodes. */
         ON_NODES,
+        ONLY_ETCD,
         WHOLE_NODES,
         /** The member on its failed volume. The node's other members may have to restart. */
         TO_UNMOUNT,
@@ -114,9 +114,7 @@ public enum Action {
         /** It can only add copies, so any question about the data follows it. */
         ONLY_SAVES,
         /** An empty member may get the data of a serving quorum. */
-        MAY_ADD_MEMBERS,
-        /** Gives votes to members that had none. */
-        FORMS_QUORUM
+        MAY_ADD_MEMBERS
     }
 
     final Stops stops;

@@ -33,27 +33,27 @@ record BegunRebuilds(Observation now, History history, Optional<String> target) 
 
     private boolean holds(Rebuild begun) {
         return switch (begun.origin()) {
-            case SURVIVORS, LONE_SNAPSHOT -> hasItsSource(begun);
-            case SNAPSHOT_SET, S3_BACKUP, MEMBER_FILES, STAGED -> isRestoreDue(begun);
+            case SURVIVORS -> false;
+            case LONE_SNAPSHOT -> lacksItsVolume(begun);
+            case SNAPSHOT_SET, S3_BACKUP, MEMBER_FILES, STAGED ->
+                    !begun.awaitsMount() && isRestoreDue(begun);
             case RUNNING_CLUSTER -> hasCurrentCopy(begun.etcd());
             case QUORUM -> isSameRepair(begun);
             case COMPACTION, AGREEMENT -> false; // Its alarm shows whether it is still needed.
         };
     }
 
-    private boolean hasItsSource(Rebuild rejoin) {
-        String snapshot = rejoin.data().location();
+    private boolean lacksItsVolume(Rebuild lone) {
+        String snapshot = lone.data().location();
         boolean hasSnapshot =
                 now.facts().snapshots().containsKey(snapshot)
-                        && !now.record()
-                                .of(rejoin.etcd())
-                                .hasFailedVolumeFrom(snapshot, now.facts());
-        List<String> leftOut = MemberDisk.names(now.placement(rejoin.etcd()).leftOut());
-        return Collections.disjoint(leftOut, rejoin.survivors())
-                && now.disks(rejoin.etcd()).stream()
-                        .filter(disk -> rejoin.survivors().contains(disk.member()))
+                        && !now.record().of(lone.etcd()).hasFailedVolumeFrom(snapshot, now.facts());
+        List<String> leftOut = MemberDisk.names(now.placement(lone.etcd()).leftOut());
+        return Collections.disjoint(leftOut, lone.survivors())
+                && now.disks(lone.etcd()).stream()
+                        .filter(disk -> lone.survivors().contains(disk.member()))
                         .allMatch(disk ->
-                                disk.is(Kind.MEMBER, Kind.UNMOUNTED)
+                                disk.is(Kind.UNMOUNTED)
                                         || hasSnapshot && disk.is(Kind.MISSING, Kind.EMPTY));
     }
 

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads the members of one etcd cluster, and the stored copies that may be better. */
 record Candidates(RebuildSources sources, Observation now, String etcd) {
@@ -38,11 +39,12 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
 
     /**
      * @param candidates the members whose volume may hold intact data, with or without a node
+     * @param damaged the members among them that have turned out to be damaged
      */
-    List<DataCopy> all(List<MemberDisk> candidates) throws Halt {
+    List<DataCopy> all(List<MemberDisk> candidates, Set<String> damaged) throws Halt {
         List<MemberDisk> survivors = new ArrayList<>();
         for (MemberDisk disk : candidates) {
-            if (!hasLostWal(disk)) {
+            if (!damaged.contains(disk.member()) && !hasLostWal(disk)) {
                 survivors.add(disk);
             }
         }
@@ -156,8 +158,8 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
     }
 
     /**
-     * etcd also starts from a WAL that is empty or cut short. Such a member cannot lead a rejoin,
-     * and must not outrank the copies that were read.
+     * etcd also starts from a WAL that is empty or cut short. Such a member must not outrank the
+     * copies that were read.
      */
     private boolean hasLostWal(MemberDisk disk) throws Halt {
         if (disk.node().isEmpty() || disk.revision(etcd).isPresent()) {
@@ -221,7 +223,11 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
             return saved.get();
         }
         DataCopy atLeast = withoutWal(etcd, disk, now);
-        boolean isAlone = atLeast.position().isPresent() && others.isEmpty();
+        // A commit index does not show which survivor has the longest WAL.
+        boolean isAlone =
+                atLeast.position().isPresent()
+                        && others.isEmpty()
+                        && (now.serves(etcd) || Survivors.all(etcd, now).size() == 1);
         DataCopy wal = isAlone ? atLeast : fromWal(disk, Kind.MEMBER);
         if (wal.position().isEmpty()) {
             return atLeast;

@@ -18,32 +18,25 @@ import java.util.Optional;
  * @param isOnNodes whether its steps follow from what the nodes report. Otherwise they are those of
  *     {@code steps.RecoveryPlanner}
  * @param selection empty if no copies had to be compared
- * @param hasSet whether a snapshot set could restore the quorum instead
  */
 public record Choice(
         String etcd,
         boolean isOnNodes,
         Optional<Rebuild> rebuild,
         Optional<Selection> selection,
-        Optional<Halt> refusal,
-        boolean hasSet) {
+        Optional<Halt> refusal) {
     static Choice onVolumes(String etcd) {
-        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty(), false);
+        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The quorum keeps its data, and the other members are added to it. */
     static Choice onNodes(String etcd) {
-        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty(), false);
+        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     static Choice of(Rebuild rebuild) {
         return new Choice(
-                rebuild.etcd(),
-                true,
-                Optional.of(rebuild),
-                Optional.empty(),
-                Optional.empty(),
-                false);
+                rebuild.etcd(), true, Optional.of(rebuild), Optional.empty(), Optional.empty());
     }
 
     static Choice withoutCopy(Ranking ranking) {
@@ -67,7 +60,7 @@ public record Choice(
     }
 
     Choice after(Selection compared) {
-        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal, hasSet);
+        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal);
     }
 
     /** The members keep their own data, whatever else the ranking has. */
@@ -76,17 +69,8 @@ public record Choice(
         return newest.isEmpty() ? this : after(new Selection(ranking, newest));
     }
 
-    Choice besideSet() {
-        return new Choice(etcd, isOnNodes, rebuild, selection, refusal, true);
-    }
-
-    /** A rejoin that replaces no data keeps the same writes as a restore of the set's volumes. */
-    boolean needsReview() {
-        return rebuild.filter(each -> !(hasSet && each.keepsEveryMember())).isPresent();
-    }
-
     Choice toNodes() {
-        return new Choice(etcd, true, rebuild, selection, refusal, hasSet);
+        return new Choice(etcd, true, rebuild, selection, refusal);
     }
 
     /** With the data loss that the audit has found. */
@@ -100,7 +84,7 @@ public record Choice(
                 rebuild.filter(each -> leavesWrites && !each.keepsData())
                         .filter(each -> each.loss().compareTo(DataLoss.POSSIBLE) < 0)
                         .map(each -> each.with(DataLoss.POSSIBLE));
-        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal, hasSet);
+        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal);
     }
 
     Choice refused(ProblemCode code, String why) {
@@ -108,7 +92,7 @@ public record Choice(
     }
 
     Choice refused(Halt why) {
-        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why), hasSet);
+        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why));
     }
 
     /** Whether copies were compared, and none can be used or chosen. */

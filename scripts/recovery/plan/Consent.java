@@ -9,9 +9,11 @@ import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestorePoint;
+import scripts.recovery.state.Salvage;
 import scripts.recovery.state.Switchover;
 
 import sets.RecoveryPoint;
@@ -56,8 +58,8 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
 
     /**
      * Why a run may not begin unless its operator has seen this very plan. A plain --yes accepts
-     * the data loss of a first plan, but no sign of newer data, and nothing that replaces data on a
-     * node.
+     * the data loss of a first plan, and a switch that gives up no copy. It accepts no sign of
+     * newer data, and no repair on a node.
      *
      * @param target the recovery point after --to in this run
      */
@@ -75,7 +77,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
 
     private boolean needsReview() {
         boolean changesNodes =
-                plan.strategy().choices().stream().anyMatch(Choice::needsReview)
+                !plan.rebuilds().stream().allMatch(this::onlyRegainsQuorum)
                         || plan.failedVolumes().stream()
                                 .anyMatch(failed -> failed.node().isPresent())
                         || !now().toStop().isEmpty();
@@ -84,8 +86,52 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         .anyMatch(copy ->
                                 !copy.is(ListedCopy.Standing.UNREAD)
                                         || copy.isWithinOperatorsReach()
-                                        || isBesideUnprovedQuorum(copy));
-        return changesNodes || givesUpKnownData || !plan.unknownRecords().isEmpty();
+                                        || isBesideUnprovedQuorum(copy)
+                                        || isOfReplacedMember(copy));
+        return changesNodes
+                || givesUpKnownData
+                || plan.strategy().selections().stream().anyMatch(this::skipsLaterCopy)
+                || !plan.unknownRecords().isEmpty();
+    }
+
+    /**
+     * Whether it is a switch without a quorum, to data that neither the operator nor a reset has
+     * put in question.
+     */
+    private boolean onlyRegainsQuorum(Rebuild rebuild) {
+        return rebuild.restoresBackup()
+                && !rebuild.isGoBack()
+                && !rebuild.isFromTrashcan()
+                && rebuild.salvage().map(Salvage::isWhole).orElse(true)
+                && !now().serves(rebuild.etcd())
+                && plan.strategy().doubts().isEmpty();
+    }
+
+    /** A later copy is not passed over unseen, even if it was given up before. */
+    private boolean skipsLaterCopy(Selection selection) {
+        String etcd = selection.ranking().etcd();
+        return plan.strategy().replacesData(etcd)
+                && !Observation.isExpendable(etcd)
+                && selection
+                        .used()
+                        .filter(used ->
+                                selection.ranking().copies().stream()
+                                        .anyMatch(copy ->
+                                                copy.isRead()
+                                                        && copy.seenAt().isAfter(used.seenAt())
+                                                        && !used.includes(copy)))
+                        .isPresent();
+    }
+
+    /** Next to a survivor, a volume that no node can mount counts as lost. */
+    private boolean isOfReplacedMember(ListedCopy copy) {
+        boolean hasSurvivor =
+                plan.strategy().plans(copy.etcd(), each -> !each.survivors().isEmpty());
+        return plan.strategy().replacesData(copy.etcd())
+                && now().disks(copy.etcd()).stream()
+                        .filter(disk ->
+                                disk.volume().isPresent() && disk.volumeId().equals(copy.name()))
+                        .anyMatch(disk -> disk.node().isPresent() || !hasSurvivor);
     }
 
     /** Nothing else says that such a quorum may lose data, because it needs no restore. */
@@ -134,6 +180,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                                                 && !other.keepsData()
                                                 && kept.covers(other, plan));
         return !earlier.keepsData()
+                && !earlier.awaitsMount()
                 && !isReplaced
                 && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
     }
@@ -282,7 +329,28 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                 .filter(rebuild -> !kept.covers(rebuild, plan))
                 .forEach(rebuild -> keys.remove(rebuild.key()));
         plan.keys().stream().filter(given().rebuilds()::contains).forEach(keys::add);
+        plan.rebuilds().stream()
+                .filter(rebuild -> onlyRegainsQuorum(rebuild) && hasConfirmedData(rebuild))
+                .forEach(rebuild -> keys.add(rebuild.key()));
         return given().withRebuilds(keys).withVolumes(volumes());
+    }
+
+    /** Whether another plan for the same data was confirmed, and none of that data is gone. */
+    private boolean hasConfirmedData(Rebuild rebuild) {
+        if (rebuild.origin() != Rebuild.Origin.MEMBER_FILES) {
+            return given().hasLoneSnapshot(rebuild.etcd(), rebuild.data().location());
+        }
+        List<String> confirmed = given().survivors(rebuild.etcd());
+        List<String> gone =
+                MemberDisk.names(
+                        now().disks(
+                                        rebuild.etcd(),
+                                        disk ->
+                                                disk.is(
+                                                        MemberDisk.Kind.MISSING,
+                                                        MemberDisk.Kind.EMPTY)));
+        return !Collections.disjoint(confirmed, rebuild.survivors())
+                && Collections.disjoint(confirmed, gone);
     }
 
     private Set<String> volumes() {

@@ -56,7 +56,7 @@ record Decision(
             return Choice.of(named.get());
         }
         if (continued.isPresent()) {
-            return methods(etcd).continuing(continued.get());
+            return Choice.of(continued.get());
         }
         DataDoubts doubts = new DataDoubts(sources, now);
         // The data that the operator has just chosen is not replaced again in the same run.
@@ -180,7 +180,7 @@ record Decision(
             return Choice.onVolumes(etcd);
         }
         List<MemberDisk> voters = Survivors.voters(etcd, now);
-        // The members that a failed rejoin has added have no data.
+        // Members that have failed to elect a leader are not started a second time.
         if (!now.commits(etcd).canElect(voters) || record(etcd).failedRejoin().isPresent()) {
             return methods(etcd).fromBestCopy();
         }

@@ -91,9 +91,16 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
         }
         DataCopy used = selection.used().get();
         Set<String> names = new HashSet<>(Set.of(used.name()));
+        // A switch keeps one survivor, but which one is open until all are mounted.
+        boolean keepsAllSurvivors =
+                choice.rebuild()
+                        .filter(each -> each.replacesDatabase() && !each.awaitsMount())
+                        .isEmpty();
         for (DataCopy copy : selection.ranking().copies()) {
             boolean isFellowMember =
-                    used.is(DataCopy.Kind.MEMBER) && selection.ranking().survivors().contains(copy);
+                    keepsAllSurvivors
+                            && used.is(DataCopy.Kind.MEMBER)
+                            && selection.ranking().survivors().contains(copy);
             // Volumes are restored from all snapshots of the set, if none could be read.
             boolean isOfSameSet = !used.isRead() && used.data().name().equals(copy.data().name());
             if (isFellowMember || isOfSameSet) {

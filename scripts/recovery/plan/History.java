@@ -50,9 +50,4 @@ public record History(List<PlannedStep> steps, List<PlannedChange> lastChanges, 
         }
         return List.of();
     }
-
-    /** That step ends with a comparison of the members' data. */
-    public boolean hasJustFormedQuorum(String etcd) {
-        return !steps.isEmpty() && steps.getLast().is(Action.FORM_QUORUM, etcd);
-    }
 }

@@ -28,7 +28,7 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
         }
         return switch (step.action().stops) {
             case NOBODY -> List.of();
-            case ON_NODES, WHOLE_NODES -> step.nodes();
+            case ON_NODES, ONLY_ETCD, WHOLE_NODES -> step.nodes();
             case TO_UNMOUNT ->
                     failedVolumes().stream()
                             .flatMap(each -> each.holder().stream())
@@ -60,7 +60,7 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
         if (!step.etcds().contains(etcd)) {
             return switch (step.action().stops) {
                 case TO_UNMOUNT, TO_RESTORE_VOLUME, AS_DECLARED -> unmounting();
-                case NOBODY, ON_NODES, WHOLE_NODES, REPLACED, UNSWITCHED -> List.of();
+                case NOBODY, ON_NODES, ONLY_ETCD, WHOLE_NODES, REPLACED, UNSWITCHED -> List.of();
             };
         }
         return step.onVolumes().orElse(null) instanceof NodeStep onNodes
@@ -80,9 +80,10 @@ public record Impact(PlannedStep step, RecoveryPlan plan) {
         List<String> ofMembers =
                 step.etcds().stream().flatMap(etcd -> stopped(etcd).stream()).toList();
         return switch (step.action().stops) {
-            case NOBODY, TO_UNMOUNT -> List.of();
+            case NOBODY, ONLY_ETCD, TO_UNMOUNT -> List.of();
             case ON_NODES, WHOLE_NODES -> step.nodes();
-            case REPLACED, UNSWITCHED -> ofMembers;
+            case REPLACED -> ofMembers;
+            case UNSWITCHED -> stopped("main");
             case TO_RESTORE_VOLUME, AS_DECLARED ->
                     startsDataBeforeItsBump() ? now().nodeIds() : ofMembers;
         };

@@ -145,9 +145,7 @@ public record MemberSteps(
         if (switchesData || bumps.contains(etcd)) {
             return toMount(etcd).stream().anyMatch(disk -> disk.node().isEmpty());
         }
-        if (rebuild.filter(Rebuild::rejoins).isPresent()) {
-            return members.size() > now.etcd(etcd).quorum();
-        }
+
         // etcd adds no member while another one is down. Only a new quorum lets one take over an
         // id.
         boolean isBlocked = members.size() < now.disks(etcd).size() || !now.unfit(etcd).isEmpty();

@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import account.Snapshot;
 import account.SnapshotRecord;
+import account.Volume;
 
 import cluster.EtcdCluster;
 
@@ -17,7 +18,6 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
-import scripts.recovery.state.RestoreSupport;
 import scripts.recovery.state.UnusableCopy;
 
 import sets.RecoveryPoint;
@@ -32,13 +32,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/**
- * Chooses the shortest way to a quorum with the best copy: a restore of volumes, a rejoin, or a
- * switch. The methods only move data. The audit says what that leaves behind.
- */
+/** Chooses the copy to which the members are switched. The audit says what that leaves behind. */
 final class Methods {
     private final RebuildSources sources;
     private final Observation now;
@@ -70,6 +69,13 @@ final class Methods {
     }
 
     Ranking ranking() throws Halt {
+        return ranking(Set.of());
+    }
+
+    /**
+     * @param damaged the members whose damage only their files have shown
+     */
+    private Ranking ranking(Set<String> damaged) throws Halt {
         List<MemberDisk> survivors = new ArrayList<>(Survivors.all(name, now));
         // A quorum does not get the writes of a member that joins it later. A failed volume is
         // compared before that.
@@ -77,7 +83,7 @@ final class Methods {
                 now.serves(name)
                         && disk.is(Kind.UNMOUNTED)
                         && now.record().of(name).volumeRepair(disk.volumeId()).isEmpty());
-        List<DataCopy> copies = new Candidates(sources, now, name).all(survivors);
+        List<DataCopy> copies = new Candidates(sources, now, name).all(survivors, damaged);
         return new Ranking(
                 name,
                 etcd.quorum(),
@@ -107,23 +113,6 @@ final class Methods {
     /** Whether the members are of several etcd clusters, or one cannot get a node. */
     private boolean hasStrayMember() {
         return !MemberDisk.areOfOneCluster(disks) || !placement.leftOut().isEmpty();
-    }
-
-    /** A rejoin is compared until its quorum runs, because a survivor may be mounted only later. */
-    Choice continuing(Rebuild rejoin) throws Halt {
-        if (rejoin.origin() != Origin.SURVIVORS || Survivors.haveNewMember(rejoin, now)) {
-            return Choice.of(rejoin);
-        }
-        Choice afresh = fromBestCopy(Optional.empty());
-        boolean isSame =
-                afresh.rebuild()
-                        .filter(Rebuild::rejoins)
-                        .filter(other -> other.survivors().equals(rejoin.survivors()))
-                        .isPresent();
-        if (!isSame) {
-            return afresh;
-        }
-        return Choice.of(rejoin).after(afresh.selection().orElseThrow());
     }
 
     /**
@@ -162,16 +151,21 @@ final class Methods {
                 .noneMatch(written -> ofMembers.stream().anyMatch(written::isOfEarlierMinorThan));
     }
 
-    private Choice fromBestCopy(Optional<RecoveryPoint.Source> ofVolumes) throws Halt {
-        Ranking ranking = ranking();
-        // A restore of volumes would count a member whose damage only its files have shown.
-        Optional<RecoveryPoint.Source> set =
-                disks.stream().filter(disk -> disk.is(Kind.MEMBER)).anyMatch(ranking::showsDamage)
-                        ? Optional.empty()
-                        : ofVolumes;
+    /**
+     * @param set that can become volumes
+     */
+    private Choice fromBestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
+        Set<String> damaged = new HashSet<>();
+        Ranking ranking = ranking(damaged);
         while (true) {
             Optional<DataCopy> best = answeringMember(ranking).or(ranking::best);
-            Optional<Choice> blind = fromUnreadSnapshot(ranking, set);
+            // A restore of volumes would count a member whose damage only its files have shown.
+            boolean hidesDamage =
+                    disks.stream()
+                            .filter(disk -> disk.is(Kind.MEMBER))
+                            .anyMatch(ranking::showsDamage);
+            Optional<RecoveryPoint.Source> usable = set.filter(any -> !hidesDamage);
+            Optional<Choice> blind = fromUnreadSnapshot(ranking, usable);
             if (blind.isPresent()) {
                 return blind.get();
             }
@@ -179,11 +173,16 @@ final class Methods {
                 return Choice.withoutCopy(ranking);
             }
             Selection selection = new Selection(ranking, best);
-            if (set.isPresent() && isRestoredWith(set.get(), selection)) {
+            if (usable.filter(source -> continuesRestore(source, selection)).isPresent()) {
                 return Choice.onVolumes(name).after(selection);
             }
             try {
-                return Choice.of(from(selection)).after(selection);
+                Optional<Rebuild> rebuild = from(selection);
+                if (rebuild.isPresent()) {
+                    return Choice.of(rebuild.get()).after(selection);
+                }
+                damaged.add(best.get().member());
+                ranking = ranking(damaged);
             } catch (Halt failed) {
                 return Choice.onVolumes(name).after(selection).refused(failed);
             } catch (UnusableCopy unusable) {
@@ -218,7 +217,10 @@ final class Methods {
                 .findFirst();
     }
 
-    /** A rejoin sets damaged members aside, and they may have been what proved this. */
+    /**
+     * A rejoin of an earlier release has set damaged members aside, and they may have been what
+     * proved this.
+     */
     private boolean isConfirmedForeign(DataCopy copy) {
         return now.record()
                 .of(name)
@@ -232,7 +234,11 @@ final class Methods {
                 .isPresent();
     }
 
-    private static boolean isRestoredWith(RecoveryPoint.Source set, Selection selection) {
+    /** A confirmed restore of volumes is finished, as long as it has the best data. */
+    private boolean continuesRestore(RecoveryPoint.Source set, Selection selection) {
+        if (!now.record().confirmation().points().containsKey(name)) {
+            return false;
+        }
         DataCopy best = selection.used().orElseThrow();
         if (!selection.ranking().survivors().isEmpty()) {
             return best.is(DataCopy.Kind.MEMBER)
@@ -274,22 +280,20 @@ final class Methods {
                                 .after(new Selection(ranking, Optional.of(copy))));
     }
 
-    /**
-     * A rejoin keeps the ids, so an absent member with other writes would return into a conflicting
-     * history.
-     */
-    private Rebuild from(Selection selection) throws Halt, UnusableCopy {
+    /** Empty if the best copy is a member whose files turn out to be damaged. */
+    private Optional<Rebuild> from(Selection selection) throws Halt, UnusableCopy {
         DataCopy best = selection.used().orElseThrow();
+        List<MemberDisk> survivors =
+                selection.ranking().survivors().stream().map(this::diskOf).toList();
         if (best.is(DataCopy.Kind.MEMBER)) {
-            boolean needsSwitch = selection.hasUncomparedMember() || !keepsIds();
-            if (!needsSwitch || diskOf(best).node().isEmpty()) {
-                return rejoining(selection);
+            if (survivors.stream().anyMatch(disk -> disk.node().isEmpty())) {
+                return Optional.of(afterMounting(survivors, lossOf(best)));
             }
-            best =
-                    new Salvages(sources, now, name)
-                            .ofIntact(diskOf(best), selection.ranking().copies());
-        } else if (best.is(DataCopy.Kind.SNAPSHOT) && canBecomeSurvivor(best) && !prefersSwitch()) {
-            return aroundSnapshot(best);
+            Optional<DataCopy> files = new Salvages(sources, now, name).ifIntact(diskOf(best));
+            if (files.isEmpty()) {
+                return Optional.empty();
+            }
+            best = files.get();
         }
         // A volume that only looks blank was not compared, so the restore stops if it holds a
         // member.
@@ -298,30 +302,36 @@ final class Methods {
                 .filter(DataCopy::isRead)
                 .forEach(copy -> compared.add(diskOf(copy)));
         compared.removeIf(disk -> !disk.is(Kind.UNMOUNTED));
-        List<MemberDisk> replaced =
-                disks.stream()
-                        .filter(disk ->
-                                disk.is(Kind.MEMBER, Kind.DAMAGED) || compared.contains(disk))
-                        .toList();
-        DataLoss loss = lossOf(best);
-        DataLoss ofRejoin = failedRejoin().map(FailedRejoin::loss).orElse(loss);
-        Rebuild restore = restoring(name, best, replaced, Collections.max(List.of(loss, ofRejoin)));
+        Rebuild restore = restoring(name, best, replaced(compared), lossOf(best));
         new RebuildChecks(sources, now).checkBackup(restore);
-        return restore;
+        return Optional.of(restore);
     }
 
-    /** A switch takes only the files, and leaves a file system behind that may fail its fsck. */
-    private boolean prefersSwitch() {
-        return hasFailedVolume()
-                && sources.readings().restoreSupport(name, now.versions(name).current(), now)
-                        != RestoreSupport.NOTHING;
+    private List<MemberDisk> replaced(List<MemberDisk> unmounted) {
+        return disks.stream()
+                .filter(disk -> disk.is(Kind.MEMBER, Kind.DAMAGED) || unmounted.contains(disk))
+                .toList();
     }
 
+    /** If the copy is a member's present data. */
     private DataLoss lossOf(DataCopy copy) {
+        if (copy.volume().filter(this::isRestoredHere).isPresent()) {
+            return DataLoss.ALL_SINCE_SNAPSHOT;
+        }
         if (copy.hasDamagedWal()) {
             return DataLoss.POSSIBLE;
         }
-        return disks.size() == 1 ? DataLoss.NONE : DataLoss.NONE_IF_SURVIVOR_CURRENT;
+        DataLoss loss = disks.size() == 1 ? DataLoss.NONE : DataLoss.NONE_IF_SURVIVOR_CURRENT;
+        return Collections.max(List.of(loss, failedRejoin().map(FailedRejoin::loss).orElse(loss)));
+    }
+
+    private boolean isRestoredHere(Volume volume) {
+        return now.record()
+                        .of(name)
+                        .restored()
+                        .filter(point -> point.loss() == DataLoss.ALL_SINCE_SNAPSHOT)
+                        .isPresent()
+                && !volume.snapshot().isEmpty();
     }
 
     /**
@@ -348,22 +358,16 @@ final class Methods {
         return Rebuild.restoring(etcd, origin, data, MemberDisk.names(replaced), token(replaced));
     }
 
-    private Rebuild rejoining(Selection selection) {
-        List<MemberDisk> survivors =
-                selection.ranking().survivors().stream().map(this::diskOf).toList();
-        List<MemberDisk> others =
-                disks.stream()
-                        .filter(disk ->
-                                disk.is(Kind.DAMAGED, Kind.MEMBER) && !survivors.contains(disk))
-                        .toList();
+    /** Which of them is the best is certain only once all are mounted. */
+    private Rebuild afterMounting(List<MemberDisk> survivors, DataLoss loss) {
         return new Rebuild(
                 name,
-                Origin.SURVIVORS,
+                Origin.MEMBER_FILES,
                 Rebuild.Data.CURRENT,
                 MemberDisk.names(survivors),
-                MemberDisk.names(others),
-                DataLoss.NONE_IF_SURVIVOR_CURRENT,
-                token(survivors),
+                MemberDisk.names(replaced(survivors)),
+                loss,
+                "",
                 false);
     }
 
@@ -371,10 +375,9 @@ final class Methods {
     private boolean canBecomeSurvivor(DataCopy snapshot) {
         MemberDisk own = diskOf(snapshot);
         boolean isFree = own.is(Kind.MISSING, Kind.EMPTY) || now.facts().isBlank(own.volumeId());
-        boolean mayGetNode = !snapshot.isRead() && !placement.leftOut().contains(own);
-        boolean hasNode = placement.present().contains(own) || mayGetNode;
+
         return isFree
-                && hasNode
+                && !placement.leftOut().contains(own)
                 && snapshot.data().salvage() == null
                 && failedRejoin().isEmpty()
                 && Survivors.all(name, now).isEmpty()

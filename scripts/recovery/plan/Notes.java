@@ -68,14 +68,7 @@ record Notes(RebuildSources sources, Observation now) {
                                                 + " formed no quorum with their present ids. "
                                                 + failed.why(),
                                         "")));
-        if (rebuild.rejoins()) {
-            notes.add(
-                    Problem.warning(
-                            ProblemCode.REJOIN_UNOFFICIAL,
-                            "",
-                            "New members take over the ids of lost ones. etcd does not support this method officially.",
-                            "Do not bring back an old volume of the lost members afterwards."));
-        }
+
         if (bringsBackQuotaAlarm(rebuild)) {
             notes.add(
                     Problem.warning(

@@ -82,7 +82,9 @@ record OlderCopies(RebuildSources sources, Observation now) {
         Optional<MemberDisk> member =
                 now.mounted(ETCD, used.name()).filter(any -> backup.isPresent());
         try {
-            if (choice.rebuild().filter(Rebuild::restoresBackup).isPresent()) {
+            if (choice.rebuild()
+                    .filter(each -> each.restoresBackup() && !each.awaitsMount())
+                    .isPresent()) {
                 return sources.identity(sources.fetch(choice.rebuild().get(), now));
             }
             if (member.isPresent()) {

@@ -76,9 +76,7 @@ public record PlannedStep(
     }
 
     boolean formsQuorum(String etcd) {
-        return onVolumes
-                .map(step -> step.restoresQuorum(etcd))
-                .orElse(action.has(Action.Effect.FORMS_QUORUM) && etcds.contains(etcd));
+        return onVolumes.filter(step -> step.restoresQuorum(etcd)).isPresent();
     }
 
     /** Equal for steps that would do the same. A proposal also holds the facts, which change. */

@@ -302,8 +302,7 @@ public record Planner(Request request, Readings readings, Set<String> postponed)
         }
         CopyList listed = copies;
         choices.replaceAll(choice -> choice.withLossOf(listed));
-        choices.replaceAll(
-                choice -> usual.restoresQuorum(choice.etcd()) ? choice.besideSet() : choice);
+
         notes.addAll(
                 begun.notes(
                         choices.stream().flatMap(choice -> choice.rebuild().stream()).toList()));

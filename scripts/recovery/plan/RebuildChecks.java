@@ -29,7 +29,7 @@ import java.util.Optional;
 /** Checks the data, the nodes' programs and the free space that a rebuild needs. */
 public record RebuildChecks(RebuildSources sources, Observation now) {
     private static final long MIB = 1 << 20;
-    private static final Remedy HINT = Remedy.see("go-back.md", "Troubleshooting");
+    private static final Remedy HINT = Remedy.troubleshooting("A switch is refused");
 
     /** A new member preallocates two WAL files of 64 MB, and the old one goes on writing. */
     private static final long RESERVE = 256 * MIB;
@@ -45,13 +45,12 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 if (!now.nodes().isEmpty()) {
                     now.urls(rebuild.etcd());
                 }
-                if (SwitchSteps.mustBeStaged(rebuild, now)) {
+                if (rebuild.awaitsMount()) {
+                    checkPrograms(rebuild.etcd(), now.versions(rebuild.etcd()).current());
+                } else if (SwitchSteps.mustBeStaged(rebuild, now)) {
                     checkBackup(rebuild);
                 }
-                if (rebuild.rejoins()) {
-                    failures.addAll(lackingCurl());
-                }
-                if (!Survivors.toSetAside(rebuild, now).isEmpty() && !rebuild.replacesDatabase()) {
+                if (!Survivors.toSetAside(rebuild, now).isEmpty()) {
                     // The damaged data stays.
                     checkSpace(rebuild.etcd(), now.databaseBytes(rebuild.etcd()), now);
                 }
@@ -88,7 +87,9 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 : versions.current();
     }
 
-    /** For a healthy cluster. A failure is a warning, because volumes can still be restored. */
+    /**
+     * For a healthy cluster. A failure is a warning, because volumes can still be restored by hand.
+     */
     public Check readiness() {
         List<String> failures = new ArrayList<>(lackingCurl());
         for (EtcdCluster etcd : now.etcds()) {
@@ -108,7 +109,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
     private List<String> lackingCurl() {
         return now.nodes().stream()
                 .filter(node -> node.machine().shows(Machine::lacksCurl))
-                .map(node -> node.id() + " lacks curl, which a rejoin needs.")
+                .map(node -> node.id() + " lacks curl, which recover can need to add a member.")
                 .toList();
     }
 

@@ -62,6 +62,10 @@ public record RebuildSources(Readings readings) {
 
     /** The verified data of a rebuild, on this machine. */
     public LocalCopy fetch(Rebuild rebuild, Observation now) throws Halt, UnusableCopy {
+        if (rebuild.awaitsMount()) {
+            throw new Halt(
+                    ProblemCode.STEP_FAILED, "No node has mounted " + rebuild.description() + ".");
+        }
         return rebuild.salvage().isEmpty()
                 ? fetch(rebuild.etcd(), rebuild.data(), now)
                 : salvage(rebuild, now).files();

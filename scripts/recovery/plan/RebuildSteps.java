@@ -1,6 +1,5 @@
 package scripts.recovery.plan;
 
-import scripts.recovery.state.Commits;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
@@ -10,6 +9,7 @@ import scripts.recovery.state.Switchover;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -20,8 +20,7 @@ import java.util.function.Predicate;
 record RebuildSteps(Observation now, Strategy strategy, History history) {
     List<PlannedStep> steps() {
         List<Rebuild> all = strategy.rebuilds();
-        List<Rebuild> leaderless =
-                all.stream().filter(Rebuild::rejoins).filter(r -> !now.serves(r.etcd())).toList();
+
         SwitchSteps switches = new SwitchSteps(now, all, history);
         List<PlannedStep> steps = new ArrayList<>();
         Action.SAVE_VOLUMES
@@ -33,34 +32,34 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
         List<RebuildVolumes> volumes = withoutQuorum().stream().map(this::volumes).toList();
         RebuildVolumes.step(volumes, this::mountedForQuorum).ifPresent(steps::add);
         steps.addAll(switches.staging());
-        Action.CHECK_SURVIVORS
-                .onAll(
-                        etcds(leaderless, r -> !history.has(Action.CHECK_SURVIVORS, r.etcd())),
-                        "check that new members can join %s")
-                .ifPresent(steps::add);
-        List<String> toStop = switches.toStop();
-        // While main serves, the API is up, and a rejoin of events must not take it down.
-        boolean rejoinsMain = leaderless.stream().anyMatch(each -> each.etcd().equals("main"));
-        if (!toStop.isEmpty() || rejoinsMain && !history.has(Action.STOP)) {
-            String what = toStop.isEmpty() ? "" : " and etcd " + String.join(" and ", toStop);
-            steps.add(Action.STOP.on(toStop, now.nodeIds(), "stop the API servers" + what));
-        }
+        stopping(switches.toStop()).ifPresent(steps::add);
         steps.addAll(switches.switching());
-        steps.addAll(rejoining(leaderless));
+
         Action.AWAIT_LEADER
                 .onAll(
-                        withoutQuorum().stream().filter(this::electsByItself).toList(),
+                        withoutQuorum().stream().filter(etcd -> !formsQuorum(etcd)).toList(),
                         "wait for a leader of %s")
                 .ifPresent(steps::add);
-        etcds(all, r -> r.origin() == Origin.COMPACTION || keepsQuotaAlarm(r))
+        etcds(all, r -> r.origin() == Origin.COMPACTION)
                 .forEach(etcd -> steps.addAll(compacting(etcd)));
         return steps;
     }
 
-    /** The next plan has the compaction. This one shows it, so that the operator knows. */
-    private boolean keepsQuotaAlarm(Rebuild rebuild) {
-        Commits commits = now.commits(rebuild.etcd());
-        return rebuild.rejoins() && commits.isOverQuota();
+    /**
+     * Only a switch of main stops the API servers. After one of events or leases, kube-apiserver
+     * 1.34.3 reconnects and reloads its cache.
+     */
+    private Optional<PlannedStep> stopping(List<String> etcds) {
+        if (etcds.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = "etcd " + String.join(" and ", etcds);
+        boolean keepsApi = now.serves("main") && now.runsApiOnQuorum() && !formsQuorum("main");
+        return Optional.of(
+                keepsApi
+                        ? Action.STOP_ETCD.on(etcds, now.nodeIds(), "stop " + names)
+                        : Action.STOP.on(
+                                etcds, now.nodeIds(), "stop the API servers and " + names));
     }
 
     /** The etcd clusters whose quorum these steps form. */
@@ -74,11 +73,6 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
 
     private boolean formsQuorum(String etcd) {
         return strategy.plans(etcd, Rebuild::formsQuorum);
-    }
-
-    private boolean electsByItself(String etcd) {
-        return !formsQuorum(etcd)
-                || now.serves(etcd) && strategy.rebuild(etcd).orElseThrow().rejoins();
     }
 
     boolean launchesNodes() {
@@ -97,7 +91,7 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
                 .ifPresent(decided -> voters.retainAll(decided.disks()));
         List<String> needed =
                 strategy.rebuild(etcd)
-                        .filter(Rebuild::rejoins)
+                        .filter(Rebuild::awaitsMount)
                         .map(Rebuild::survivors)
                         .orElse(List.of());
         boolean areEnough =
@@ -122,36 +116,21 @@ record RebuildSteps(Observation now, Strategy strategy, History history) {
         return rebuilds.stream().filter(wanted).map(Rebuild::etcd).toList();
     }
 
-    /** The data that a backup replaces is saved later, when it no longer changes. */
+    /** A survivor is saved at once. All replaced data is saved later, when it no longer changes. */
     private boolean mustBeSaved(Rebuild rebuild) {
-        return List.of(Origin.SURVIVORS, Origin.COMPACTION).contains(rebuild.origin())
-                && !now.record().hasCopied(rebuild.key());
-    }
-
-    private List<PlannedStep> rejoining(List<Rebuild> rejoins) {
-        List<PlannedStep> steps = new ArrayList<>();
-        List<String> quorums = new ArrayList<>();
-        for (Rebuild rejoin : rejoins) {
-            if (!Survivors.toSetAside(rejoin, now).isEmpty()) {
-                steps.add(
-                        Action.SET_ASIDE.on(
-                                rejoin.etcd(),
-                                "set the old data of %s/%s aside"
-                                        .formatted(
-                                                rejoin.etcd(),
-                                                String.join(" and ", rejoin.discarded()))));
-            }
-            quorums.add(
-                    "of " + rejoin.etcd() + " around " + String.join(" and ", rejoin.survivors()));
+        if (rebuild.origin() == Origin.COMPACTION) {
+            return !now.record().hasCopied(rebuild.key());
         }
-        if (!rejoins.isEmpty()) {
-            steps.add(
-                    Action.FORM_QUORUM.on(
-                            etcds(rejoins, any -> true),
-                            List.of(),
-                            "rebuild the quorum " + String.join(", and ", quorums)));
-        }
-        return steps;
+        boolean usesSurvivor =
+                rebuild.origin() == Origin.MEMBER_FILES
+                        && !rebuild.isGoBack()
+                        && !now.serves(rebuild.etcd())
+                        && now.sourceOf(rebuild)
+                                .filter(disk -> !disk.is(MemberDisk.Kind.MEMBER))
+                                .isEmpty();
+        return usesSurvivor
+                && SwitchSteps.mustBeStaged(rebuild, now)
+                && now.record().startedSets().isEmpty();
     }
 
     private List<PlannedStep> compacting(String etcd) {

@@ -44,15 +44,9 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
         return !now.serves(etcd) || rebuild.filter(Rebuild::formsQuorum).isPresent();
     }
 
-    /**
-     * Leaves out the members whose empty volumes can wait until the API is back. In a rejoin, none
-     * can: a member's name resolves only once it has a volume, and a joining etcd waits 30 s for
-     * each name (etcd 3.7.4, pkg/netutil/netutil.go).
-     */
+    /** Leaves out the members whose empty volumes can wait until the API is back. */
     List<MemberDisk> forQuorum(List<MemberDisk> members) {
-        if (rebuild.filter(Rebuild::rejoins).isPresent()) {
-            return members;
-        }
+
         Placement placement = now.placement(etcd);
         Predicate<MemberDisk> cannotStart =
                 disk ->
@@ -71,9 +65,20 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
                 members.stream()
                         .filter(disk -> !missing.contains(disk) && !cannotStart.test(disk))
                         .count();
+        long needed = Math.max(0, now.etcd(etcd).quorum() - able);
+        // Any node of a zone may take a new volume, so a zone gets all of its volumes at once.
+        List<String> zones =
+                missing.stream().limit(needed).flatMap(disk -> zoneOf(disk).stream()).toList();
         List<MemberDisk> later =
-                missing.stream().skip(Math.max(0, now.etcd(etcd).quorum() - able)).toList();
+                missing.stream()
+                        .skip(needed)
+                        .filter(disk -> zoneOf(disk).filter(zones::contains).isEmpty())
+                        .toList();
         return members.stream().filter(disk -> !later.contains(disk)).toList();
+    }
+
+    private Optional<String> zoneOf(MemberDisk disk) {
+        return now.placement(etcd).nodeOf(disk).map(node -> node.instance().zone());
     }
 
     private List<Proposal> proposals(List<MemberDisk> disks) {

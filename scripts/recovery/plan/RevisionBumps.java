@@ -120,6 +120,7 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 strategy.rebuild(etcd)
                         .filter(rebuild -> !rebuild.keepsData())
                         .or(record(etcd)::rebuilt)
+                        .filter(rebuild -> !isFromRestoredVolume(rebuild))
                         .flatMap(rebuild ->
                                 rebuild.point(now.cluster())
                                         .map(p -> isCurrent(rebuild) ? p.current() : p));
@@ -130,6 +131,14 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 .filter(planned -> planned.loss() != DataLoss.NONE || soFar.isEmpty())
                 .findFirst()
                 .or(() -> soFar);
+    }
+
+    /** Its recovery point is the snapshot, which the member's files do not show. */
+    private boolean isFromRestoredVolume(Rebuild rebuild) {
+        return rebuild.origin() == Rebuild.Origin.MEMBER_FILES
+                && !rebuild.isFromTrashcan()
+                && rebuild.loss() == DataLoss.ALL_SINCE_SNAPSHOT
+                && record(rebuild.etcd()).restored().isPresent();
     }
 
     /** A revision that is lower now than it was before outranks the prediction. */

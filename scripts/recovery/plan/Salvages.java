@@ -106,12 +106,13 @@ record Salvages(RebuildSources sources, Observation now, String etcd, Optional<T
         return copy.data().salvage().index();
     }
 
-    /** For a member that is not known to be damaged. Its own database needs no proof. */
-    DataCopy ofIntact(MemberDisk disk, List<DataCopy> stored) throws Halt, UnusableCopy {
+    /** A member's own database and its whole WAL. Empty if either is damaged. */
+    Optional<DataCopy> ifIntact(MemberDisk disk) throws Halt {
         try {
-            return join(disk, Rebuild.Data.CURRENT);
+            return Optional.of(join(disk, Rebuild.Data.CURRENT))
+                    .filter(copy -> copy.data().salvage().isWhole());
         } catch (UnusableCopy damaged) {
-            return best(disk, stored);
+            return Optional.empty();
         }
     }
 

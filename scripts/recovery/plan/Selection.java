@@ -32,13 +32,6 @@ public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Insta
                 .anyMatch(copy -> !ranking.isInSurvivor(copy));
     }
 
-    /** Whether an absent member could return with writes that the used copy lacks. */
-    boolean hasUncomparedMember() {
-        return ranking.copies().stream()
-                .filter(copy -> copy.is(Kind.ABSENT_MEMBER) && ranking.isCurrent(copy))
-                .anyMatch(copy -> !used.orElseThrow().includes(copy));
-    }
-
     /** Why the survivors are not used. */
     Optional<Problem> note() {
         if (used.isEmpty() || used.get().isOfMember() || ranking.survivors().isEmpty()) {

@@ -8,6 +8,7 @@ import report.Problem;
 import restore.Proposals;
 
 import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
@@ -47,6 +48,7 @@ record Signs(RebuildSources sources, Observation now, Choice choice) {
         for (Problem warning : byTime(steps)) {
             list.add(ListedCopy.of(etcd(), warning.resource(), ListedCopy.Standing.AHEAD, warning));
         }
+        choice.selection().ifPresent(found -> list.addAll(rolledBack(found)));
         boolean replacesDatabase = choice.rebuild().filter(Rebuild::replacesDatabase).isPresent();
         Expectations.listed(etcd(), now, replacesDatabase).ifPresent(list::add);
         if (!replacesDatabase) {
@@ -62,6 +64,24 @@ record Signs(RebuildSources sources, Observation now, Choice choice) {
                                 .filter(halt -> halt.code() == ProblemCode.CLUSTER_RESET)
                                 .isPresent();
         list.addAll(new CopiesOutOfReach(now, choice).all(steps, isReset));
+        return list;
+    }
+
+    /** Their tags give them up, but they are newer than the snapshot that is restored. */
+    private List<ListedCopy> rolledBack(Selection selection) {
+        Optional<DataCopy> used = selection.used().filter(copy -> copy.is(DataCopy.Kind.SNAPSHOT));
+        List<ListedCopy> list = new ArrayList<>();
+        for (DataCopy copy : selection.ranking().copies()) {
+            if (copy.isRolledBack() && used.filter(it -> it.lacksWritesOf(copy)).isPresent()) {
+                String summary =
+                        copy.name()
+                                + ", of a restore that was rolled back, has writes that the plan does not keep.";
+                String hint = "To restore it instead, add --to " + copy.name();
+                Problem warning =
+                        Problem.warning(ProblemCode.NEWEST_SET, copy.name(), summary, hint);
+                list.add(ListedCopy.of(etcd(), copy.name(), ListedCopy.Standing.AHEAD, warning));
+            }
+        }
         return list;
     }
 

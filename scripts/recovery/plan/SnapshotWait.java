@@ -12,18 +12,14 @@ record SnapshotWait(RecoveryPlan plan, History history) {
     private static final Set<Action> OF_REPAIR =
             Set.of(Action.RESUME_API, Action.SAVE_FAILED, Action.STOP_NODES, Action.REMOUNT_FAILED);
 
-    /**
-     * A rejoin is compared with all copies until its quorum runs, and these steps suit any other
-     * data too.
-     */
-    private static final Set<Action> BEFORE_REJOIN =
+    /** They suit any data, so a member's files are compared with all copies only afterwards. */
+    private static final Set<Action> BEFORE_STAGING =
             Set.of(
                     Action.RETIRE_FAILED,
                     Action.KEEP_COPIES,
                     Action.SAVE_VOLUMES,
                     Action.LAUNCH_NODES,
-                    Action.PROVIDE_VOLUMES,
-                    Action.CHECK_SURVIVORS);
+                    Action.PROVIDE_VOLUMES);
 
     List<PlannedStep> steps() {
         List<ListedCopy> awaited = plan.copies().awaited();
@@ -36,7 +32,7 @@ record SnapshotWait(RecoveryPlan plan, History history) {
         }
         List<String> etcds = awaited.stream().map(ListedCopy::etcd).distinct().toList();
         List<String> volumes = awaited.stream().map(ListedCopy::name).distinct().toList();
-        boolean areRejoins = etcds.stream().allMatch(this::rejoins);
+        boolean useMembers = etcds.stream().allMatch(this::usesMember);
         List<PlannedStep> steps = new ArrayList<>(plan.steps());
         // A stopped node would mount its volume again.
         boolean retiresFirst = !plan.now().toStop().isEmpty() || history.has(Action.STOP_NODES);
@@ -46,7 +42,7 @@ record SnapshotWait(RecoveryPlan plan, History history) {
                         .map(PlannedStep::action)
                         .takeWhile(action ->
                                 OF_REPAIR.contains(action)
-                                        || areRejoins && BEFORE_REJOIN.contains(action)
+                                        || useMembers && BEFORE_STAGING.contains(action)
                                         || retiresFirst && action == Action.RETIRE_FAILED)
                         .count();
 
@@ -59,8 +55,14 @@ record SnapshotWait(RecoveryPlan plan, History history) {
         return steps;
     }
 
-    private boolean rejoins(String etcd) {
-        return plan.strategy().plans(etcd, each -> each.origin() == Rebuild.Origin.SURVIVORS);
+    private boolean usesMember(String etcd) {
+        return !plan.now().serves(etcd)
+                && plan.strategy()
+                        .plans(
+                                etcd,
+                                each ->
+                                        each.origin() == Rebuild.Origin.MEMBER_FILES
+                                                && !each.isGoBack());
     }
 
     /** Whether it stops or retires a volume of which the snapshot must decide that. */

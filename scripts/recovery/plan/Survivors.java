@@ -1,5 +1,6 @@
 package scripts.recovery.plan;
 
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
@@ -37,12 +38,25 @@ public final class Survivors {
             boolean mayHaveData =
                     disk.is(Kind.UNMOUNTED)
                             && !now.facts().isBlank(disk.volumeId())
+                            && !wasEmptyAtStaging(disk, now.record().of(etcd))
                             && (!looksBlank || staysUnmounted);
             if (disk.is(Kind.MEMBER) || mayHaveData) {
                 survivors.add(disk);
             }
         }
         return survivors;
+    }
+
+    private static boolean wasEmptyAtStaging(MemberDisk disk, EtcdRecord record) {
+        return record.staged()
+                        .filter(data ->
+                                !data.isSwitching() && !data.absent().contains(disk.member()))
+                        .isPresent()
+                && record.begun()
+                        .filter(begun ->
+                                begun.restoresBackup()
+                                        && !begun.discarded().contains(disk.member()))
+                        .isPresent();
     }
 
     /** The largest group of survivors that can run, and that may belong to one etcd cluster. */
@@ -69,24 +83,20 @@ public final class Survivors {
                 .orElse(disk.state().token());
     }
 
-    /** The other members of a rebuild that are still to be emptied, or to be started afterwards. */
+    /** The unfit members of a quorum that are still to be emptied, or to be started afterwards. */
     public static List<MemberDisk> toSetAside(Rebuild rebuild, Observation now) {
         return now.disks(rebuild.etcd()).stream()
+                .filter(disk -> rebuild.origin() == Rebuild.Origin.QUORUM)
                 .filter(disk ->
                         rebuild.discarded().contains(disk.member()) && disk.node().isPresent())
-                .filter(disk -> mustBeSetAside(disk, rebuild, now))
+                .filter(disk -> mustBeSetAside(disk, rebuild.etcd(), now))
                 .toList();
     }
 
-    private static boolean mustBeSetAside(MemberDisk disk, Rebuild rebuild, Observation now) {
-        String etcd = rebuild.etcd();
-        if (disk.is(Kind.EMPTY)) {
-            return disk.isStopped(etcd);
-        }
-        if (rebuild.origin() == Rebuild.Origin.QUORUM) {
-            return !disk.serves(etcd) || now.unfit(etcd).contains(disk);
-        }
-        return disk.is(Kind.DAMAGED) || isForeign(disk, rebuild);
+    private static boolean mustBeSetAside(MemberDisk disk, String etcd, Observation now) {
+        return disk.is(Kind.EMPTY)
+                ? disk.isStopped(etcd)
+                : !disk.serves(etcd) || now.unfit(etcd).contains(disk);
     }
 
     private static boolean isForeign(MemberDisk disk, Rebuild rebuild) {
@@ -94,7 +104,7 @@ public final class Survivors {
     }
 
     /** Whether a member has joined the survivors of this rebuild. */
-    static boolean haveNewMember(Rebuild rebuild, Observation now) {
+    public static boolean haveNewMember(Rebuild rebuild, Observation now) {
         return now.serves(rebuild.etcd())
                 || now.disks(rebuild.etcd()).stream()
                         .filter(disk -> disk.is(Kind.MEMBER) && !isForeign(disk, rebuild))

@@ -47,7 +47,7 @@ record UndoSteps(Observation now, History history) {
         if (isUnchecked && etcd.equals("main") && now.record().hasStoppedApi()) {
             return Optional.of("The API servers could start on data that lacks later writes.");
         }
-        if (record.rebuilt().or(record::begun).filter(this::hasRejoined).isPresent()) {
+        if (record.rebuilt().filter(Rebuild::rejoins).isPresent()) {
             return Optional.of("New members have joined " + etcd + ". No data was replaced.");
         }
         if (record.rebuilt().isPresent()
@@ -68,10 +68,6 @@ record UndoSteps(Observation now, History history) {
             }
         }
         return Optional.empty();
-    }
-
-    private boolean hasRejoined(Rebuild rebuild) {
-        return rebuild.rejoins() && Survivors.haveNewMember(rebuild, now);
     }
 
     List<PlannedStep> ofAbort() {

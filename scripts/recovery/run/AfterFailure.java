@@ -5,6 +5,7 @@ import scripts.recovery.plan.ApiSteps;
 import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.Halt;
 
 import java.util.HashSet;
@@ -31,7 +32,10 @@ record AfterFailure(
         observe.run();
         // What was stopped for a remount stays off until the members' data is compared.
         boolean isUnchecked = !failed.failedVolumes().isEmpty();
-        if (failed.strategy().hasRebuilds() && seen.record().hasStoppedApi() && !isUnchecked) {
+        boolean hasStopped =
+                seen.record().hasStoppedApi()
+                        || seen.record().etcds().stream().anyMatch(EtcdRecord::isStopped);
+        if (failed.strategy().hasRebuilds() && hasStopped && !isUnchecked) {
             restartOldData();
         }
         if (ApiSteps.areOwed(seen.plan())) {

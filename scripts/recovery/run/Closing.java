@@ -74,9 +74,7 @@ final class Closing {
             List<String> members = now.voters(etcd.etcd());
             List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
             members = serving.size() >= now.commits(etcd.etcd()).votesNeeded() ? serving : members;
-            boolean isCompared =
-                    serving.equals(members) && seen.history().hasJustFormedQuorum(etcd.etcd());
-            if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
+            if (now.dispute(etcd.etcd()).isEmpty()) {
                 members = waits.awaitQuorum(etcd.etcd(), members);
             }
             working.retainAll(members);

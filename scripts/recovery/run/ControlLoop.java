@@ -196,6 +196,7 @@ record ControlLoop(
 
     private void take(RecoveryPlan plan, PlannedStep step) throws Halt {
         Progress.Work work = actions.of(step);
+        seen.record().confirm(seen.consent().carriedOver());
         boolean awaitsRepairs = plan.isPreview() && !plan.failedVolumes().isEmpty();
         if (!plan.isAbort() && !awaitsRepairs) {
             plan.now().etcdNames().forEach(etcd -> recordRebuild(etcd, plan, step));
@@ -204,13 +205,7 @@ record ControlLoop(
                     .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
                     .forEach(seen.record()::followUp);
         }
-        seen.record().confirm(seen.consent().carriedOver());
-        if (!step.action().has(Action.Effect.ONLY_PREPARES)) {
-            plan.copies().givenUp().stream()
-                    .map(ListedCopy::message)
-                    .filter(warning -> warning.is(ProblemCode.SNAPSHOT_NOT_COMPARED))
-                    .forEach(seen.record()::followUp);
-        }
+
         recordGivenUp(plan, step);
         journal.save();
         progress.step(step, plan.steps().size() - 1, work);
@@ -232,8 +227,8 @@ record ControlLoop(
             record.begun().ifPresent(seen.record()::abandon);
         }
         boolean onlyPrepares = step.action().has(Action.Effect.ONLY_PREPARES);
-        // Once it has begun, only a rejoin is still compared with other copies.
-        boolean awaitsCopies = plan.has(Action.AWAIT_FAILED_SNAPSHOTS) && onlyPrepares;
+        // Once it has begun, it is no longer compared with other copies.
+        boolean awaitsCopies = plan.has(Action.AWAIT_FAILED_SNAPSHOTS);
         if (!plan.onlyLacksApi()
                 && !plan.isPreview()
                 && !awaitsCopies
@@ -254,6 +249,9 @@ record ControlLoop(
             EtcdRecord record = seen.record().of(copy.etcd());
             boolean goesOn =
                     !step.action().has(Action.Effect.ONLY_PREPARES) || record.begun().isPresent();
+            if (goesOn && copy.message().is(ProblemCode.SNAPSHOT_NOT_COMPARED)) {
+                seen.record().followUp(copy.message());
+            }
             boolean isRetired =
                     step.action() == Action.RETIRE_FAILED && step.volumes().contains(copy.name());
             if (goesOn && !plan.isPreview() || isRetired) {

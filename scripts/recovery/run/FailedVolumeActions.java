@@ -39,7 +39,7 @@ record FailedVolumeActions(
                 copyDatabase(failed);
             }
         }
-        if (set.isPresent() && !plan.copies().isAnyBackupUncompared()) {
+        if (set.isPresent()) {
             Stream.concat(Stream.of(plan), plan.fallback().stream())
                     .flatMap(each -> each.rebuilds().stream())
                     .forEach(rebuild -> seen.record().copied(rebuild.key()));

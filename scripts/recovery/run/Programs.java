@@ -30,6 +30,22 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
         }
     }
 
+    /** The same, but only main takes the API servers with it. */
+    void pauseForSwitch(String etcd, List<String> ids) throws Halt {
+        if (etcd.equals("main")) {
+            pause(etcd, ids);
+            return;
+        }
+
+        seen.record().of(etcd).stopped(true);
+        journal.save();
+        ids.forEach(node -> seen.stopped().stopping(node, etcd));
+        List<String> startable = startable(etcd, ids);
+        if (!startable.isEmpty()) {
+            nodes.stopManagers(etcd, startable);
+        }
+    }
+
     /** A failure on some nodes is no reason to stop, if a quorum has its etcd-manager. */
     void startQuorum(String etcd, List<String> ids) throws Halt {
         List<String> startable = startable(etcd, ids);

@@ -51,7 +51,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The steps of one run of recover, and what they have found. The script calls them in order. Each
@@ -79,10 +78,6 @@ public final class RecoveryRun implements AutoCloseable {
         PLANNED,
         DONE
     }
-
-    /** After these, the operator reviews the plan and runs the command again. */
-    private static final Set<ProblemCode> NEEDS_REVIEW =
-            Set.of(ProblemCode.LOSS_NOT_CONFIRMED, ProblemCode.PLAN_DIFFERS);
 
     private final Context ops;
     private final Options options;
@@ -290,7 +285,7 @@ public final class RecoveryRun implements AutoCloseable {
         Consent consent = new Consent(plan());
         if (options.planId().filter(id -> !consent.knows(id)).isPresent()) {
             countCosts();
-            keepReadings();
+
             throw new Halt(ProblemCode.PLAN_DIFFERS, "The plan has changed. Review it again.");
         }
     }
@@ -300,7 +295,7 @@ public final class RecoveryRun implements AutoCloseable {
         Optional<Halt> objection = new Consent(plan()).objectionAtStart(request().target());
         if (objection.isPresent()) {
             countCosts();
-            keepReadings();
+
             throw objection.get();
         }
     }
@@ -350,16 +345,9 @@ public final class RecoveryRun implements AutoCloseable {
             new ControlLoop(seen, actions, journal, lock, progress).run();
         } catch (Halt | AwsFailure failed) {
             evidence.log("Error: " + failed.getMessage());
-            if (failed instanceof Halt halt && NEEDS_REVIEW.contains(halt.code())) {
-                keepReadings();
-            }
+
             throw failed;
         }
-    }
-
-    /** Keeps what was downloaded, for the run that confirms the plan. */
-    public void keepReadings() {
-        seen.readings().keepIn(evidence.folder());
     }
 
     /**

@@ -56,16 +56,6 @@ record Replacement(Watch seen, NodeActions nodes, Programs programs, String etcd
         return List.copyOf(members);
     }
 
-    /** Before a rejoin, which keeps the ids. */
-    void setAside() throws Halt {
-        List<MemberDisk> unfit = toSetAside();
-        programs.pause(etcd, MemberDisk.nodeIds(unfit));
-        new LateWrites(seen, seen.plan().strategy().rebuild(etcd).orElseThrow())
-                .checkDiscardedMembers();
-        empty(unfit);
-        nodes.startEtcd(etcd, MemberDisk.nodeIds(unfit));
-    }
-
     private List<MemberDisk> toSetAside() {
         return seen.plan()
                 .strategy()

@@ -27,12 +27,7 @@ import java.util.Set;
 final class SafetySnapshots {
     /** They replace, move or compact the data of the rebuild's members. */
     private static final Set<Action> OF_REBUILD =
-            Set.of(
-                    Action.SET_ASIDE,
-                    Action.FORM_QUORUM,
-                    Action.ADD_MEMBERS,
-                    Action.COMPACT,
-                    Action.DEFRAGMENT);
+            Set.of(Action.ADD_MEMBERS, Action.COMPACT, Action.DEFRAGMENT);
 
     private final Watch seen;
     private final VolumeActions volumes;

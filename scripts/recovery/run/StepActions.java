@@ -122,22 +122,16 @@ final class StepActions {
             case SAVE_VOLUMES -> this::saveVolumes;
             case PROVIDE_VOLUMES -> () -> supply().provide(step.etcds());
             case STAGE -> () -> staging(rebuild(step)).stageBackup();
-            case CHECK_SURVIVORS -> () -> forEach(step, etcd -> rejoin(etcd).checkSurvivors());
             case STOP -> () -> switches.stop(step.etcds());
+            case STOP_ETCD -> () -> switches.stopEtcd(step.etcds());
             case SAVE_REPLACED_DATA -> () -> saveReplacedData(step);
             case COPY_AND_STOP -> () -> staging(Rebuild.bumping(step.etcd())).copyAndStop();
             case SWITCH -> () -> switches.switchMembers(rebuild(step));
             case START_SWITCHED -> () -> startTogether(step, switches::start, waits::awaitQuorum);
-            case STOP_SWITCHED -> () -> programs.pause(step.etcd(), step.nodes());
+            case STOP_SWITCHED -> () -> programs.pauseForSwitch(step.etcd(), step.nodes());
             case SWITCH_BACK -> () -> switches.switchBack(step.etcd());
             case START_STOPPED -> () -> programs.startStopped(step.etcd(), step.nodes());
-            case SET_ASIDE -> () -> replacement(step.etcd()).setAside();
-            case FORM_QUORUM ->
-                    () ->
-                            startTogether(
-                                    step,
-                                    etcd -> rejoin(etcd).startQuorum(),
-                                    (etcd, voters) -> rejoin(etcd).awaitQuorum(voters));
+
             case RESUME_API -> closing::resumeApi;
             case ADD_MEMBERS ->
                     () -> startTogether(step, etcd -> replacement(etcd).begin(), waits::awaitAdded);
@@ -175,10 +169,6 @@ final class StepActions {
 
     private Staging staging(Rebuild rebuild) {
         return new Staging(seen, nodes, programs, databases, progress, rebuild);
-    }
-
-    private Rejoin rejoin(String etcd) {
-        return new Rejoin(seen, nodes, waits, seen.plan().strategy().rebuild(etcd).orElseThrow());
     }
 
     private Replacement replacement(String etcd) {
@@ -271,14 +261,9 @@ final class StepActions {
         }
     }
 
-    /** The snapshots are read if a survivor must still be compared with the S3 backup. */
     private void saveVolumes() throws Halt {
-        String set = volumes.startSet(List.of()).runId();
+        volumes.startSet(List.of());
         seen.plan().rebuilds().forEach(rebuild -> seen.record().copied(rebuild.key()));
-        if (seen.plan().copies().isAnyBackupUncompared()) {
-            journal.save();
-            volumes.awaitReads(set);
-        }
     }
 
     private void awaitLeader(String etcd) throws Halt {
@@ -294,11 +279,6 @@ final class StepActions {
             }
             throw failed;
         }
-        seen.plan()
-                .strategy()
-                .rebuild(etcd)
-                .filter(Rebuild::rejoins)
-                .ifPresent(seen.record()::finish);
     }
 
     /** The volumes whose snapshot EC2 has failed to start in this run. */

@@ -34,6 +34,14 @@ record Switches(
         }
     }
 
+    /** The same without the API servers. */
+    void stopEtcd(List<String> etcds) throws Halt {
+        for (String etcd : etcds) {
+            seen.record().of(etcd).outdateReplacedData();
+            programs.pauseForSwitch(etcd, seen.now().nodeIds());
+        }
+    }
+
     /** The set leads back only if it has the intact members of exactly one etcd cluster. */
     void saveReplacedData(List<String> etcds) throws Halt {
         EtcdReport report = volumes.startSet(etcds);
@@ -90,7 +98,7 @@ record Switches(
             if (!switchover.isDecided()) {
                 throw new Halt(ProblemCode.STEP_FAILED, "The old data of " + etcd + " runs again.");
             }
-            programs.pause(etcd, running);
+            programs.pauseForSwitch(etcd, running);
         }
         seen.record().of(etcd).staged(data.switching());
         journal.save();

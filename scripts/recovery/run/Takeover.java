@@ -4,12 +4,10 @@ import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberUrls;
-import scripts.recovery.state.Rebuild;
 
 import tags.ProblemCode;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -32,7 +30,7 @@ record Takeover(Watch seen, NodeActions nodes, NodeWaits waits, String etcd, Mem
     }
 
     /** An etcd that is started with another list than the cluster's exits at once. */
-    List<MemberUrls> checkedMembers() throws Halt {
+    private List<MemberUrls> checkedMembers() throws Halt {
         List<MemberUrls> members = seen.now().urls(etcd);
         Set<String> expected = new TreeSet<>(members.stream().map(MemberUrls::peer).toList());
         Set<String> known = settledPeers(members.get(0).peerPort(), expected);
@@ -40,9 +38,7 @@ record Takeover(Watch seen, NodeActions nodes, NodeWaits waits, String etcd, Mem
             String why =
                     "Member %s knows the peers %s, but the cluster should have %s."
                             .formatted(running.member(), known, expected);
-            Optional<Rebuild> begun = seen.record().of(etcd).begun();
-            begun.filter(Rebuild::rejoins).ifPresent(rejoin -> seen.record().giveUp(rejoin, why));
-            begun.ifPresent(seen.record()::abandon);
+            seen.record().of(etcd).begun().ifPresent(seen.record()::abandon);
             throw new Halt(ProblemCode.STEP_FAILED, why);
         }
         return members;

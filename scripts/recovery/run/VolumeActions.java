@@ -178,7 +178,7 @@ public final class VolumeActions {
         return new SnapshotWaits(ops, seen, progress);
     }
 
-    void awaitReads(String set) throws Halt {
+    private void awaitReads(String set) throws Halt {
         String cluster = seen.now().cluster();
         Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
         waits().awaitSurvivors(ops.session().queries().snapshotsOfSet(set, cluster, volumes));

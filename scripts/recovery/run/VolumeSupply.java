@@ -35,6 +35,7 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
 
     private void create(List<String> etcds) throws Halt {
         for (String etcd : etcds) {
+
             if (needed(etcd).mustDetach()) {
                 programs.stopAndDetach(etcd);
                 seen.recheck();
@@ -50,6 +51,7 @@ record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Progra
             if (!due.isEmpty()) {
                 volumes.create(due);
                 seen.recheck();
+                etcds.forEach(etcd -> seen.record().of(etcd).noteLoneSnapshot(seen.now()));
             }
         }
     }

@@ -18,7 +18,6 @@
 //SOURCES Progress.java
 //SOURCES Promises.java
 //SOURCES RecoveryRun.java
-//SOURCES Rejoin.java
 //SOURCES Replacement.java
 //SOURCES SafetySnapshots.java
 //SOURCES SnapshotWaits.java

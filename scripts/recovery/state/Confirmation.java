@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,17 +48,27 @@ public record Confirmation(
         return Instant.ofEpochMilli(at).plus(VALID_FOR).isBefore(now);
     }
 
-    /** Whether the operator has accepted a rejoin or a switch of this etcd cluster. */
+    /** Whether the operator has accepted a switch of this etcd cluster to a stored copy. */
     public boolean hasRebuildOf(String etcd) {
         Set<Rebuild.Origin> origins =
                 EnumSet.of(
-                        Rebuild.Origin.SURVIVORS,
                         Rebuild.Origin.LONE_SNAPSHOT,
                         Rebuild.Origin.SNAPSHOT_SET,
                         Rebuild.Origin.S3_BACKUP);
         return rebuilds.stream()
                 .flatMap(key -> Rebuild.originIn(key, etcd).stream())
                 .anyMatch(origins::contains);
+    }
+
+    /** The members whose data the operator expects to keep. */
+    public List<String> survivors(String etcd) {
+        return rebuilds.stream().flatMap(key -> Rebuild.survivorsIn(key, etcd).stream()).toList();
+    }
+
+    /** Whether the operator has accepted this snapshot as a member's new volume. */
+    public boolean hasLoneSnapshot(String etcd, String snapshot) {
+        String start = String.join(" ", etcd, Rebuild.Origin.LONE_SNAPSHOT.name(), snapshot, "");
+        return rebuilds.stream().anyMatch(key -> key.startsWith(start));
     }
 
     public Confirmation withRebuilds(Set<String> keys) {

@@ -29,7 +29,7 @@ public final class EtcdRecord {
         SKIPPED
     }
 
-    /** How the newest S3 backup compares with the survivors of a rejoin. */
+    /** How the newest S3 backup compares with the survivors. */
     public enum BackupLead {
         NOT_COMPARED,
         /** The comparison failed. */
@@ -113,6 +113,18 @@ public final class EtcdRecord {
             returnSet = null;
             bump = bump == Bump.DONE ? Bump.NOT_DONE : bump;
         }
+    }
+
+    /** Once its volume exists, a lone snapshot is the recovery point of whatever follows. */
+    public void noteLoneSnapshot(Observation now) {
+        begun().filter(lone -> lone.origin() == Rebuild.Origin.LONE_SNAPSHOT)
+                .filter(lone ->
+                        now.disks(lone.etcd()).stream()
+                                .flatMap(disk -> disk.volume().stream())
+                                .anyMatch(
+                                        volume -> volume.snapshot().equals(lone.data().location())))
+                .flatMap(lone -> lone.point(now.cluster()))
+                .ifPresent(point -> restoring(RestorePoint.of(point)));
     }
 
     public Optional<Rebuild> begun() {
@@ -237,7 +249,7 @@ public final class EtcdRecord {
         return currency;
     }
 
-    /** A rejoin sets aside the members whose WALs have shown it. */
+    /** After the switch, the WALs that have shown it are no longer read. */
     public void sawCurrentData() {
         currency = Currency.CURRENT;
     }

@@ -5,8 +5,8 @@ import sets.RecoveryPoint.DataLoss;
 import java.util.List;
 
 /**
- * A rejoin or a start that has failed although its data is intact. The record stores it, so that no
- * later plan chooses it again.
+ * A start of the members that has failed although its data is intact. The record stores it, so that
+ * no later plan chooses it again.
  *
  * @param loss of its data, which a volume from a snapshot no longer shows
  */

@@ -11,8 +11,4 @@ import java.nio.file.Path;
  * @param version of the etcd that wrote it
  * @param bytes its size when it is unpacked
  */
-public record LocalCopy(Path path, String version, long bytes, DatabaseFile contents) {
-    public LocalCopy movedTo(Path other) {
-        return new LocalCopy(other, version, bytes, contents);
-    }
-}
+public record LocalCopy(Path path, String version, long bytes, DatabaseFile contents) {}

@@ -30,8 +30,9 @@ public record Rebuild(
 
     /** Where the data comes from. */
     public enum Origin {
+        /** Only in stored records: empty members have taken over the ids of lost ones. */
         SURVIVORS,
-        /** A volume from this snapshot becomes the survivor. */
+        /** A snapshot that cannot be read becomes a member's volume, and is read there. */
         LONE_SNAPSHOT,
         SNAPSHOT_SET,
         S3_BACKUP,
@@ -119,17 +120,20 @@ public record Rebuild(
         return !keepsData() || isBump();
     }
 
-    /** Whether empty members join the survivors. */
+    /** For a stored rebuild: whether releases up to 0.8.0 let empty members join the survivors. */
     public boolean rejoins() {
         return origin == Origin.SURVIVORS || origin == Origin.LONE_SNAPSHOT;
     }
 
-    public boolean keepsEveryMember() {
-        return origin == Origin.SURVIVORS && discarded.isEmpty();
+    /** Whether its data can be read only once a node has mounted it. The next plan then has it. */
+    public boolean awaitsMount() {
+        return origin == Origin.LONE_SNAPSHOT
+                || origin == Origin.MEMBER_FILES && salvage().isEmpty();
     }
 
     public boolean restoresBackup() {
-        return origin == Origin.SNAPSHOT_SET
+        return origin == Origin.LONE_SNAPSHOT
+                || origin == Origin.SNAPSHOT_SET
                 || origin == Origin.S3_BACKUP
                 || origin == Origin.MEMBER_FILES;
     }
@@ -158,14 +162,20 @@ public record Rebuild(
                 .findFirst();
     }
 
+    /** Empty unless this is the key of a rebuild of this etcd cluster. */
+    static List<String> survivorsIn(String key, String etcd) {
+        if (originIn(key, etcd).isEmpty()) {
+            return List.of();
+        }
+        String members = key.substring(key.indexOf('[') + 1, key.indexOf(']'));
+        return members.isEmpty() ? List.of() : List.of(members.split(", "));
+    }
+
     Optional<Source> source() {
         return switch (origin) {
             case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, AGREEMENT, STAGED ->
                     Optional.empty();
-            case MEMBER_FILES ->
-                    data.salvage().isFromTrashcan()
-                            ? source(Source.Kind.TRASHCAN)
-                            : Optional.empty();
+            case MEMBER_FILES -> isFromTrashcan() ? source(Source.Kind.TRASHCAN) : Optional.empty();
             case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
             case SNAPSHOT_SET ->
                     source(
@@ -184,7 +194,14 @@ public record Rebuild(
         return Optional.ofNullable(data.salvage());
     }
 
+    public boolean isFromTrashcan() {
+        return salvage().filter(Salvage::isFromTrashcan).isPresent();
+    }
+
     public String description() {
+        if (origin == Origin.MEMBER_FILES && awaitsMount()) {
+            return "the data of member " + String.join(" or ", survivors);
+        }
         if (salvage().isPresent()) {
             String what = salvage().get().isFromTrashcan() ? "the old data" : "the data";
             return what + " of member " + salvage().get().member();

@@ -192,18 +192,17 @@ public final class RecoveryRecord {
         copies.remove(rebuild.key());
     }
 
-    /** The next plan keeps the same data by a switch. */
-    public void giveUp(Rebuild rejoin, String why) {
-        of(rejoin.etcd()).failed(new FailedRejoin(rejoin.survivors(), rejoin.loss(), why));
-        abandon(rejoin);
-    }
-
-    /** The same for members that only had to start. A second switch would not help a first one. */
+    /**
+     * The next plan keeps the same data by a switch. A second switch would not help a first one.
+     */
     public void giveUpStart(String etcd, List<String> members, String why) {
         EtcdRecord record = of(etcd);
-        if (record.begun().filter(begun -> !begun.keepsData()).isEmpty()
-                && !record.hasNewQuorum()) {
-            DataLoss loss = record.restored().map(RestorePoint::loss).orElse(DataLoss.NONE);
+        if (record.begun().filter(begun -> !begun.keepsData()).isEmpty() && !record.hasNewIds()) {
+            DataLoss loss =
+                    record.rebuilt()
+                            .map(Rebuild::loss)
+                            .or(() -> record.restored().map(RestorePoint::loss))
+                            .orElse(DataLoss.NONE);
             record.failed(new FailedRejoin(members, loss, why));
         }
     }

@@ -512,7 +512,9 @@ public record Advice(
             return ofCause.orElseGet(() -> remedy(failed.get()));
         }
         if (run.plan().refusal().isPresent()) {
-            return listing();
+            return run.plan().strategy().selections().isEmpty()
+                    ? listing()
+                    : read("restore-troubleshooting.md", "A switch is refused");
         }
         return run.isApplying() || run.plan().hasWork()
                 ? again

@@ -93,7 +93,7 @@ public final class Dialogue {
     }
 
     /** Whether the operator has seen the plan on a terminal, and has not typed yes. */
-    public boolean wasDeclined() {
+    private boolean wasDeclined() {
         return shownPlan.isPresent() && !recovery.isApplying();
     }
 

@@ -52,7 +52,8 @@ record NextPlan(RecoveryPlan first, RecoveryPlan next) {
     }
 
     private static String origin(RecoveryPoint point) {
-        if (!point.survivors().isEmpty() && point.salvage().isEmpty()) {
+        if (!point.survivors().isEmpty()
+                && (point.salvage().isEmpty() || point.source().isEmpty())) {
             return "the data of " + String.join(" and ", point.survivors());
         }
         String source =
