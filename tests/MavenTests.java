@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -161,24 +160,23 @@ public final class MavenTests {
         return call;
     }
 
-    /** Tests on nodes wait for minutes, so they start at once and run alongside the others. */
+    /** Two clusters keep two cores busy, so the other tests run after them. */
     private Totals runCi() throws IOException {
         Totals build = follow(startMaven(BUILD));
         if (build.failed() > 0) {
             return build;
         }
         List<String> onNodes = new ArrayList<>(List.of("surefire:test", "-Dgroups=nodes & ci"));
-        onNodes.addAll(List.of("-DexcludedGroups=", "-DtempDir=surefire-nodes"));
+        onNodes.add("-DexcludedGroups=");
         onNodes.addAll(TWO_CLASSES_AT_ONCE);
-        Process first = startMaven(onNodes);
-        CompletableFuture<Totals> ofNodes = CompletableFuture.supplyAsync(() -> follow(first));
+        Totals ofNodes = follow(startMaven(onNodes));
         List<String> others =
                 List.of(
                         "surefire:test",
                         "-Dgroups=ci",
                         "-DexcludedGroups=nodes,alone",
                         "-DforkCount=1.5C");
-        return follow(startMaven(others)).plus(ofNodes.join());
+        return follow(startMaven(others)).plus(ofNodes);
     }
 
     private Totals runMatching(List<String> words) throws IOException {
