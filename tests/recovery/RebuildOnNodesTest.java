@@ -39,7 +39,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
     }
 
     @Test
-    void a_survivor_that_answers_nobody_is_joined_by_mounted_blank_volumes() throws Exception {
+    void a_survivor_that_answers_nobody_fills_mounted_blank_volumes() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.WITHOUT_REPLACEMENT, "3.5");
         putAnHourLater("/late");
         cause("lose b c && blank_volume b && blank_volume c && " + WAIT_FOR_MOUNTS);
@@ -57,12 +57,12 @@ class RebuildOnNodesTest extends OnNodesFixture {
         putAnHourLater("/late");
         cause("lose_member a-2 b-2 c-1 && start_etcd $(holder a-1)");
         Harness.Ran ran = confirm().mustEnd("done", 0);
-        assertEquals(2, ran.json().at("/recovery/survivors").size());
+        assertEquals("[\"b-1\"]", ran.json().at("/recovery/survivors").toString());
         assertRecovered(ALL_KEYS);
     }
 
     @Test
-    void a_lone_snapshot_that_is_newer_than_the_backup_becomes_the_survivor() throws Exception {
+    void a_lone_snapshot_that_is_newer_than_the_backup_is_restored() throws Exception {
         startWithoutSnapshots("three-masters", EtcdManagers.NEWEST, "3.5");
         putAnHourLater("/late");
         shell(
@@ -72,7 +72,7 @@ class RebuildOnNodesTest extends OnNodesFixture {
                 """);
         cause("lose a b c && blank_volume b && wait_until 300 have_mounted $(nodes eu-central-1b)");
         Harness.Ran ran = confirm().mustEnd("done", 0);
-        assertEquals(List.of("lone_snapshot", "running_cluster"), ran.texts("rebuilds", "from"));
+        assertEquals(List.of("snapshot_set"), ran.texts("rebuilds", "from"));
         assertRecovered(ALL_KEYS);
         assertTrue(revision() > 1_000_000, "the revision is bumped");
     }
