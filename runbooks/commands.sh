@@ -918,10 +918,8 @@ check_backup_store() ( # node...
             "Write the file, and repeat the step: echo '{\"timestamp\":1}' | aws s3 cp - $(shell_words "$marker" ${acl:+"--acl=$acl"})"
 )
 
-# `recover` sets HOLD_API_SERVERS if it has other steps to take first.
 start_api_servers() { # node...
     are_named "$@" || return
-    [ -z "${HOLD_API_SERVERS:-}" ] || { echo "The API servers stay off until a later step" && return; }
     dedicated=$(dedicated_api_nodes "$@") || { start_there kube-apiserver "$@"; return 1; }
     start_there kube-apiserver "$@" $dedicated
 }
@@ -1065,9 +1063,7 @@ join_and_compare() { # node...
 # The API servers write to main, even if only another etcd cluster was started.
 start_api_servers_after_main() ( # node...
     ETCD=main
-    if [ -n "${HOLD_API_SERVERS:-}" ]; then
-        start_api_servers "$@"
-    elif has_leader "$@" >/dev/null 2>&1; then
+    if has_leader "$@" >/dev/null 2>&1; then
         wait_for_members "$@" && start_api_servers "$@"
     else
         echo "The API servers were not started because main has no leader. Recover main next" >&2

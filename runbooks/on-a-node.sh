@@ -1573,16 +1573,6 @@ revision_of() ( # program, database
         exit $((code > 0 ? code : 1))
 )
 
-# Succeeds if the database of a stopped member has no write after this revision.
-has_ended_at() ( # volume, token, revision
-    enter_volume "$1" && running=$(pod_processes "etcd-manager-$ETCD") || exit
-    [ -z "$running" ] || fail "etcd $ETCD is still running" || exit
-    # A member that etcd-manager has only just added has no database yet, and has served nobody.
-    [ -s "data/$2/member/snap/db" ] || exit 0
-    last=$(revision_of "$PWD/$KEPT_PROGRAM" "data/$2/member/snap/db") || exit 1
-    [ "$last" -le "$3" ] || fail "a client wrote to $ETCD after it was copied at revision $3. It is at $last"
-)
-
 # Restores the database in the inbox to etcd-ops/staged/TOKEN. Unless the revision is 0, it is bumped to that and marked compacted.
 stage_member() ( # volume, version, token, revision, name, peer URL, initial cluster
     enter_volume "$1" && keep_restore_program "$2" && program=$PWD/$KEPT_PROGRAM && cd etcd-ops/inbox || exit

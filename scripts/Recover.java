@@ -4,7 +4,6 @@
 //SOURCES FixTags.java
 //SOURCES RestoreVolume.java
 //SOURCES SnapshotAll.java
-//SOURCES VerifyQuorumVolumes.java
 //SOURCES ../lib/data/package-info.java
 //SOURCES ../lib/etcd/package-info.java
 //SOURCES recovery/audit/package-info.java
@@ -226,7 +225,7 @@ public final class Recover extends ReportingCommand {
         if (avoidsInstanceConnect) {
             shell.turnOffInstanceConnect();
         }
-        Request request = new Request(target, stopNodes, isAbort, false);
+        Request request = new Request(target, stopNodes, isAbort, Request.GoBack.NEW);
         RecoveryRun.Options options =
                 new RecoveryRun.Options(request, plan.named(), stores, initRate, isVerbose());
         return new RecoveryRun(ops, options, subject, shell, databases, Recover::runCommand);
@@ -242,7 +241,7 @@ public final class Recover extends ReportingCommand {
         ReportingCommand command =
                 switch (which) {
                     case "snapshot-all" -> new SnapshotAll();
-                    case "verify-quorum-volumes" -> new VerifyQuorumVolumes();
+
                     case "fix-tags" -> new FixTags();
                     case "restore-volume" -> new RestoreVolume();
                     default -> throw new IllegalStateException(which + " is only suggested");

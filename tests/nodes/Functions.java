@@ -276,9 +276,7 @@ record Functions(
     }
 
     private Exit startApiServers(Call call) {
-        return call.variable("HOLD_API_SERVERS").isPresent()
-                ? Exit.SUCCESS
-                : onNodes(call, node -> machines.host(node).isApiStopped = false);
+        return onNodes(call, node -> machines.host(node).isApiStopped = false);
     }
 
     private Exit startAll(Call call) {

@@ -67,7 +67,6 @@ record LocalFunctions(Call call, LocalEtcd etcd, Waits waits) {
                     "revert_member",
                     "set_aside",
                     "set_files_aside",
-                    "has_ended_at",
                     "keep_replay_programs",
                     "last_entries",
                     "find_entries",

@@ -300,7 +300,6 @@ abstract class NodesContract {
         put("/before-the-copy");
         Path copy = folder.resolve("copy.gz");
         run("fetch_database", copy, A);
-        long copied = revision();
         put("/after-the-copy");
         ManagerState old = state();
         List<MemberUrls> urls = urls();
@@ -326,9 +325,7 @@ abstract class NodesContract {
         assertTrue(keysOf("a").contains("/after-the-copy"));
 
         run("pause_etcd", ALL);
-        fails(onVolume("a", "has_ended_at"), old.token(), copied);
-        run(onVolume("a", "has_ended_at"), old.token(), copied + 1);
-        run(onVolume("a", "has_ended_at"), "not-started-yet", copied);
+
         run(onVolume("a", "switch_member"), "new", state);
         assertEquals(
                 old, VolumeFunctions.parseState(describe("a").apply("VOLUME.state-before-new")));
@@ -344,7 +341,8 @@ abstract class NodesContract {
                         + stopped.apply("main.process")
                         + stopped.apply("api_server"));
 
-        ends(Exit.SUCCESS, Map.of("HOLD_API_SERVERS", "yes"), "start_all", ALL);
+        run("start_etcd", ALL);
+        run("wait_for_members", ALL);
         assertEquals("", describe("a").apply("api_server"));
         assertEquals(1_000_000, revision());
         List<String> keys = keysOf("c");

@@ -32,7 +32,6 @@ record VolumeFunctions(
                     "revert_member",
                     "write_first_state",
                     "set_aside",
-                    "has_ended_at",
                     "known_members",
                     "last_entries",
                     "find_entries",
@@ -42,8 +41,7 @@ record VolumeFunctions(
 
     Exit run() throws IOException {
         Disk disk = member.disk();
-        if (call.is("switch_member", "revert_member", "set_aside", "has_ended_at")
-                && !member.pod().isStopped) {
+        if (call.is("switch_member", "revert_member", "set_aside") && !member.pod().isStopped) {
             return refuse("etcd is running");
         }
         switch (call.function()) {
@@ -86,12 +84,7 @@ record VolumeFunctions(
                 }
                 disk.setAside();
             }
-            case "has_ended_at" -> {
-                EtcdData data = disk.data.get(call.argument(1));
-                if (data != null && data.revision() > Long.parseLong(call.argument(2))) {
-                    return call.fail("a client wrote after it was copied");
-                }
-            }
+
             case "known_members" -> {
                 return member.runs()
                         ? call.succeed(quorum.listedBy(member))

@@ -19,7 +19,6 @@ import support.RestoreFixture;
 import support.SharedAccount;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -92,20 +91,6 @@ class AccountSizeTest extends RebuildFixture {
         assertFalse(calls().contains("stage_database"), calls());
     }
 
-    private List<String> membersMadeBeforeApi(World world) {
-        start(world);
-        List<String> made = new ArrayList<>();
-        nodes.on("start_api_servers").nth(1).before(call -> made.addAll(account.membersMade()));
-        run();
-        return made;
-    }
-
-    @Test
-    void after_a_switch_the_third_member_gets_its_volumes_once_the_API_is_back() {
-        assertEquals(List.of("a", "b"), membersMadeBeforeApi(ALL_LOST));
-        assertEquals(List.of("a", "b", "c"), account.membersMade());
-    }
-
     @Test
     void no_volume_of_the_quorum_waits_for_another() {
         start(ALL_LOST);
@@ -116,7 +101,7 @@ class AccountSizeTest extends RebuildFixture {
 
         recover(confirming()).mustEnd("partial", 21);
 
-        assertEquals(3, account.made().size());
+        assertEquals(5, account.made().size());
         confirmWhatIsProposed();
         SimulatedNodes.ETCDS.forEach(this::assertWentBack);
     }

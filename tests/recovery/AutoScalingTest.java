@@ -61,7 +61,7 @@ class AutoScalingTest extends RebuildFixture {
         start(GROUPS);
         stop(NODE_B, NODE_C);
         account.cloud().policy(recover("--iam-policy").out());
-        assertEquals("release_volumes", recover().texts("planned_steps", "action").get(0));
+        assertTrue(recover().texts("planned_steps", "action").contains("release_volumes"));
         account.cloud().policy(""); // The simulated nodes have no role of their own.
 
         Harness.Ran ran = recover("--yes");
@@ -130,8 +130,8 @@ class AutoScalingTest extends RebuildFixture {
 
         assertNothingLost(ran);
         assertEquals(
-                List.of("resume_api", "await_termination"),
-                ran.texts("steps", "action").subList(0, 2));
+                List.of("save_volumes", "resume_api", "await_termination"),
+                ran.texts("steps", "action").subList(0, 3));
     }
 
     @Test

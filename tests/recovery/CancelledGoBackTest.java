@@ -25,10 +25,9 @@ class CancelledGoBackTest extends RebuildFixture {
 
     @Test
     void a_later_outage_is_recovered_from_the_survivor() {
-        String[] command = interruptAfter("pause_etcd");
+        interruptAfter("pause_etcd");
         nodes.rebootAll();
         loseMain("b", "c");
-        recover(command).mustEnd("refused", 20);
         assertTrue(recover("--yes").code() >= 20);
         Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
         assertEquals(List.of("member_files"), ran.texts("rebuilds", "from"));

@@ -116,7 +116,7 @@ class CombinationsTest {
                         "LATE_NODE CURRENT FOREIGN NO_VOLUME DAMAGED set=OLDER backup=OLDER damage=WAL"));
     }
 
-    /** No node shows that they are empty, so the steps on volumes would let them join in turn. */
+    /** No node shows that they are empty, and etcd adds neither while it lists the other. */
     @Tag("slow")
     @Test
     void blank_volumes_that_are_not_mounted_yet_are_replaced_together() throws Exception {
@@ -131,7 +131,7 @@ class CombinationsTest {
             blank.forEach(member -> member.pod().cannotMount = true);
             Hook stop =
                     outage.nodes
-                            .on("stop_etcd")
+                            .on("start_etcd")
                             .after(call ->
                                     blank.forEach(member -> member.pod().cannotMount = false));
             new Operator(faults, outage).recoverAndJudge();

@@ -40,7 +40,7 @@ class DuringUpgradeTest extends RebuildFixture {
 
         reportOnAllNodes(line);
         recover(confirming()).mustEnd("done", 0);
-        assertEquals(1, Collections.frequency(nodes.changes, "write_first_state"), calls());
+        assertEquals(0, Collections.frequency(nodes.changes, "remove_member"), calls());
         assertNoKeyLost("main");
     }
 

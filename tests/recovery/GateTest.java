@@ -57,24 +57,22 @@ class GateTest extends ModelFixture {
     }
 
     @Test
-    void a_plain_yes_keeps_the_API_off_next_to_a_quorum_that_lacks_the_writes_of_the_backup() {
+    void members_that_lose_writes_as_they_start_get_them_back_from_their_snapshots() {
         start("CURRENT CURRENT CURRENT", "MISSING", "NEWER");
         stopEtcd();
         outage.mayStopApi = true;
         // No snapshot shows this, so it is seen only once the members serve.
         Hook rollback =
                 outage.nodes
-                        .on("start_all", "start_quorum", "start_etcd")
+                        .on("start_etcd")
                         .nth(1)
                         .before(call -> List.of("a", "b", "c").forEach(this::loseLateKeys));
 
-        Harness.Ran stopped = outage.recover("--yes").mustEnd("partial", 21);
+        Harness.Ran ran = outage.recover("--yes").mustEnd("done", 0);
 
         assertTrue(rollback.hasApplied());
-        assertTrue(stopped.warnings().contains("BACKUP_NEWER"), stopped.shown());
-        assertEquals(0, outage.readyApiServers());
-        confirm("--to", ModelOutage.timeOf(IN_BACKUP) + "-000001").mustEnd("done", 0);
-        assertEquals(Combination.keys(IN_BACKUP), outage.keys());
+        assertEquals(List.of("snapshot_set"), ran.texts("rebuilds", "from"));
+        assertEquals(Combination.keys(Combination.ALL), outage.keys());
     }
 
     private void loseLateKeys(String member) {

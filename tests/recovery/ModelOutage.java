@@ -231,16 +231,15 @@ final class ModelOutage implements Operator.Cluster, AutoCloseable {
                 .toList();
     }
 
-    /** Only the start of an empty member may end before it is up. The next step replaces it. */
+    /** A new node brings an API server, which is stopped until the data is checked. */
     void assertUndisturbed() {
         assertEquals(
                 List.of(),
-                nodes.waits.unfulfilled().stream()
-                        .filter(function -> !function.equals("start_all") && !mayStartInVain)
-                        .toList(),
+                nodes.waits.unfulfilled().stream().filter(_ -> !mayStartInVain).toList(),
                 faults + " has waited in vain");
         assertTrue(
-                nodes.plane().apiOutages() <= (mayStopApi ? 1 : 0),
+                nodes.plane().apiOutages()
+                        <= (mayStopApi || nodes.changes.contains("request_nodes") ? 1 : 0),
                 faults + " has stopped the API again");
     }
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The operator confirms the data. Any method that keeps it may follow in the same run. */
+/** The operator confirms the data. Any step that keeps it may follow in the same run. */
 @Tag("ci")
 class OtherMethodTest extends ModelFixture {
 
@@ -54,17 +54,17 @@ class OtherMethodTest extends ModelFixture {
     }
 
     @Test
-    void members_that_start_and_elect_no_leader_are_switched() throws Exception {
+    void members_that_start_and_elect_no_leader_are_offered_a_switch() throws Exception {
         start("LATE_NODE DAMAGED CURRENT", "OLDER", "OLDER");
         Member member = outage.nodes.member("main", "c");
         member.pod().isIsolated = true;
         member.host().reported.add(UNREACHABLE.formatted("b"));
         outage.nodes.on("switch_member").after(call -> member.pod().isIsolated = false);
 
-        Session session = new Session(outage::recover);
-        session.follow().mustEnd("done", 0);
-
-        assertTrue(session.toString().contains("failed (wait for a leader"), session.toString());
+        Harness.Ran failed = confirm().mustEnd("partial", 21);
+        assertTrue(failed.err().contains("failed (wait for a leader"), failed.shown());
+        String offered = failed.next().toString().replaceFirst(".*--to (vol-\\w+).*", "$1");
+        confirm("--to", offered).mustEnd("done", 0);
         assertEquals(Combination.keys(Combination.ALL), outage.main().keys().subList(0, 7));
     }
 
@@ -134,6 +134,7 @@ class OtherMethodTest extends ModelFixture {
                     call.output().accept("cannot restore the database: panic");
                     return NodeCommands.Exit.COPY_UNUSABLE;
                 });
+        confirm().mustEnd("partial", 21);
         assertRecovers(Combination.ALL);
     }
 
@@ -166,7 +167,7 @@ class OtherMethodTest extends ModelFixture {
                                         .without(Worlds.volumeId(Worlds.CLUSTER, "events", "c")));
         assertRecovers(Combination.ALL);
         assertEquals(
-                List.of("stop_manager", "switch_member", "switch_member"),
+                List.of("stop_manager", "switch_member", "switch_member", "switch_member"),
                 outage.nodes.changes.stream()
                         .filter(call -> call.matches("stop_.*|switch_member"))
                         .toList());

@@ -31,8 +31,12 @@ class PendingSetRecoveryTest extends RebuildFixture {
 
         recover(confirming()).mustEnd("done", 0);
 
-        List<String> sources = account.made().stream().map(World.Volume::snapshotId).toList();
-        assertEquals(3, sources.size());
+        List<String> sources =
+                account.made().stream()
+                        .map(World.Volume::snapshotId)
+                        .filter(id -> !id.isEmpty())
+                        .toList();
+        assertEquals(2, sources.size());
         assertTrue(Stream.of(today).map(World.Snapshot::id).toList().containsAll(sources));
         assertRestored();
     }

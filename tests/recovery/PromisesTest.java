@@ -69,7 +69,9 @@ class PromisesTest extends ModelFixture {
 
         assertTrue(screen().contains(STOPS), screen());
         assertAdviceRecovers(7);
-        assertEquals(List.of("save_members", "release_failed"), outage.nodes.changes.subList(0, 2));
+        assertEquals(
+                List.of("save_members", "stop_api_servers", "release_failed"),
+                outage.nodes.changes.subList(0, 3));
         assertTrue(outage.main().keys().containsAll(outage.main().writes()));
         assertEquals(2, operator.session.runs.size(), "it does not ask with the API down");
     }

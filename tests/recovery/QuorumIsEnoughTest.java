@@ -8,7 +8,6 @@ import nodes.SimulatedNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import practice.Fault;
 import practice.Worlds;
 
 import support.Harness;
@@ -124,16 +123,6 @@ class QuorumIsEnoughTest extends RebuildFixture {
         assertTrue(nodes.waits.longest() <= 40, "it waited " + nodes.waits.longest() + " s");
         confirmWhatIsProposed();
         assertWentBack("main");
-    }
-
-    @Test
-    void a_third_volume_that_cannot_be_restored_delays_neither_the_bump_nor_the_API() {
-        startWithOnlyASnapshotSet();
-        nodes.on("start_quorum")
-                .before(call ->
-                        account.cloud().fault(Fault.next(100, "CreateVolume", Fault.Kind.DENIED)));
-        recover("--yes").mustEnd("partial", 21);
-        assertTrue(calls().matches(".*switch_member.*start_api_servers"), calls());
     }
 
     @Test

@@ -33,7 +33,7 @@ class RebuildTest extends RebuildFixture {
     void a_survivor_without_a_snapshot_set_needs_only_a_plain_yes() {
         start(SURVIVOR);
         String plan = screen();
-        assertTrue(plan.contains("Stage the data of member a"), plan);
+        assertTrue(plan.contains("Restore the data of member a"), plan);
         assertNothingChanged();
 
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
@@ -233,33 +233,23 @@ class RebuildTest extends RebuildFixture {
         startWithOnlyASnapshotSet();
         reportOnAllNodes("api_server="); // in CrashLoopBackOff
         nodes.on("switch_member").after(call -> forgetReported());
-        nodes.on("start_quorum", "start_all")
-                .after(call -> assertEquals(3, stoppedApiServers().size(), calls()));
+        nodes.on("start_etcd").after(call -> assertEquals(3, stoppedApiServers().size(), calls()));
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
         assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
         assertRestored();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_bump_keeps_the_writes_of_a_client_that_goes_on(boolean writesUntilTheLastStop) {
+    @Test
+    void a_bump_keeps_the_writes_of_a_client_that_goes_on() {
         startWithOnlyASnapshotSet();
         nodes.on("pause_etcd")
                 .before(call -> {
                     if (nodes.quorum("main").leader().isPresent()) {
                         nodes.quorum("main").put("/during-the-bump");
-                    } else if (writesUntilTheLastStop) {
-                        nodes.members("main").stream()
-                                .filter(member -> call.nodes().contains(member.node()))
-                                .forEach(member ->
-                                        member.disk()
-                                                .change(data ->
-                                                        data.bumpedTo(data.revision() + 1)));
                     }
                 });
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
-        assertEquals(
-                writesUntilTheLastStop, ran.json().at("/recovery/revision_goes_back").asBoolean());
+        assertFalse(ran.json().at("/recovery/revision_goes_back").asBoolean());
         assertTrue(nodes.quorum("main").writes().contains("/during-the-bump"));
         assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
     }
@@ -306,7 +296,8 @@ class RebuildTest extends RebuildFixture {
     void a_bump_that_cannot_be_staged_does_not_keep_the_API_down() {
         startWithOnlyASnapshotSet();
         nodes.on("stage_database").fail();
-        Harness.Ran ran = recover("--yes").mustEnd("done", 0);
+        Harness.Ran ran = recover("--yes").mustEnd("partial", 21);
+        assertEquals(1, stoppedApiServers().size(), "that of the empty member");
         assertTrue(ran.warnings().contains("REVISION"), ran.shown());
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
     }

@@ -17,6 +17,7 @@ import support.Harness;
 import support.RestoreFixture;
 import support.Specs;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The volumes that recover creates follow the cluster spec, or its follow-up says why not. */
@@ -76,7 +77,8 @@ class RecoverSpecTest extends RebuildFixture {
     void a_volume_that_was_never_created_leaves_no_edit() {
         World outage = Specs.withKey(LOST.without(main("a")), Specs.otherKey("eu-west-1"));
         start(outage);
-        account.cloud().exhaust(Worlds.REGION + "c", "gp3");
+        List.of("a", "b", "c")
+                .forEach(zone -> account.cloud().exhaust(Worlds.REGION + zone, "gp3"));
         Harness.Ran failed = recover(confirming()).mustEnd("partial", 21);
         assertFalse(failed.warnings().contains("ENCRYPTION_DIFFERS"), failed.shown());
     }

@@ -72,13 +72,23 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void a_quorum_is_switched_to_the_survivor_before_the_third_member_is_added() {
+    void the_plan_names_lost_and_blank_volumes_as_the_cause() {
+        start(HEALTHY.without(main("b")));
+        disk(main("c")).setAside();
+        assertTrue(
+                screen().contains(
+                                "Cause main has no quorum: b has no volume, c has a blank volume."),
+                screen());
+    }
+
+    @Test
+    void two_lost_volumes_are_created_and_all_members_are_switched_to_the_survivor() {
         start(LOST);
         Harness.Ran ran = recover("--yes", "--plan", recover().planId()).mustEnd("done", 0);
         assertEquals(
-                "keep_backup start_etcd stage_database stage_database stop_api_servers pause_etcd"
-                        + " switch_member switch_member start_etcd start_api_servers"
-                        + " start_etcd pause_etcd set_aside remove_member start_etcd start_api_servers",
+                "stop_api_servers keep_backup start_etcd stage_database stage_database stage_database"
+                        + " pause_etcd switch_member switch_member switch_member start_etcd"
+                        + " start_api_servers start_api_servers",
                 calls());
         SimulatedNodes.ETCDS.forEach(this::assertNoKeyLost);
         assertEquals("none_if_survivor_current", ran.json().at("/recovery/data_loss").asString());
@@ -161,7 +171,7 @@ class RecoverTest extends RecoverFixture {
         nodes.on("keep_backup")
                 .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         assertEquals(List.of("CHECK_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
-        assertEquals(List.of("keep_backup"), nodes.changes);
+        assertEquals(List.of("stop_api_servers", "keep_backup"), nodes.changes);
     }
 
     @Test
@@ -191,8 +201,7 @@ class RecoverTest extends RecoverFixture {
     @Test
     void a_recovery_that_loses_its_leader_at_the_end_fails() {
         start(LOST);
-        nodes.on(call -> call.is("api_servers_ready") && nodes.changes.contains("remove_member"))
-                .after(call -> isolateMain());
+        nodes.on("api_servers_ready").nth(2).after(call -> isolateMain());
         assertEquals(List.of("ETCD_SILENT"), recover("--yes").mustEnd("partial", 21).errors());
     }
 
@@ -203,17 +212,6 @@ class RecoverTest extends RecoverFixture {
                 .after(call -> nodes.host(Worlds.instanceId(C, "c")).isUnreachable = true);
         Harness.Ran ran = recover("--yes", "-o", "table");
         assertTrue(ran.out().contains("of 3 nodes, and unknown on 1"), ran.shown());
-    }
-
-    @Test
-    void the_third_member_gets_no_volume_until_the_quorum_has_a_leader() {
-        start(LOST);
-        isolateMain();
-        assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
-        nodes.waits.unfulfilled().clear();
-        recover("--yes").mustEnd("partial", 21);
-        assertEquals(Set.of("wait_for_members"), Set.copyOf(nodes.waits.unfulfilled()));
-        assertEquals(1, account.made().size());
     }
 
     @Test
@@ -250,13 +248,21 @@ class RecoverTest extends RecoverFixture {
     void it_stops_if_the_survivor_is_lost_after_the_confirmation() {
         start(LOST);
         nodes.on("restore_support").answer("restore");
-        nodes.on("keep_backup").nth(1).after(call -> loseMain("a"));
-        assertEquals(List.of("PLAN_DIFFERS"), recover("--yes").errors());
+        nodes.on("stop_api_servers").nth(1).after(call -> loseMain("a"));
+        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
         Harness.Ran again = recover("--yes").mustEnd("refused", 20);
         assertEquals(List.of(), account.made());
         Harness.Ran ran = recover("--yes", "--plan", again.planId()).mustEnd("done", 0);
         assertTrue(ran.json().at("/recovery/revision_goes_back").asBoolean());
         assertKeys("main", BACKED_UP, nodes.quorum("main").writes());
+    }
+
+    @Test
+    void a_survivor_that_is_deleted_after_its_snapshot_needs_no_second_confirmation() {
+        start(LOST);
+        nodes.on("keep_backup").nth(1).after(call -> loseMain("a"));
+        recover("--yes").mustEnd("done", 0);
+        assertNoKeyLost("main");
     }
 
     @Test
@@ -282,7 +288,7 @@ class RecoverTest extends RecoverFixture {
     void a_step_without_effect_is_not_repeated() {
         start(LOST);
         nodes.on("pause_etcd").answer();
-        assertEquals(List.of("STEP_REPEATS"), recover("--yes").mustEnd("partial", 21).errors());
+        assertEquals(List.of("STEP_FAILED"), recover("--yes").mustEnd("partial", 21).errors());
         assertEquals(1, nodes.changes.stream().filter("pause_etcd"::equals).count());
     }
 
@@ -308,7 +314,7 @@ class RecoverTest extends RecoverFixture {
         assertEquals(
                 planned, harness.recover(nodes, "--yes").mustEnd("done", 0).texts("steps", "does"));
         assertEquals(
-                "start_all [ pause_etcd set_aside remove_member start_etcd ] start_api_servers",
+                "start_etcd [ pause_etcd set_aside remove_member start_etcd ] start_api_servers",
                 calls());
         assertEquals(1, planned.stream().filter(does -> does.contains("replace")).count());
         assertNoKeyLost("main");
@@ -414,16 +420,16 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void progress_reports_the_API_before_the_last_member() {
+    void the_run_has_the_steps_and_the_numbers_of_its_plan() {
         start(LOST);
         List<String> expected = new ArrayList<>(recover().texts("planned_steps", "does"));
         expected.add(
                 expected.indexOf("start the API servers of the quorum") + 1,
                 "The Kubernetes API is back.");
-        nodes.on("start_api_servers").nth(1).after(call -> assertEquals(1, account.made().size()));
+
         List<String> shown =
                 recover("--yes").errLines().stream()
-                        .filter(line -> line.matches("(Step \\d+/13|Ready) .*"))
+                        .filter(line -> line.matches("(Step \\d+/10|Ready) .*"))
                         .map(line -> line.replaceFirst(".*?] +", ""))
                         .toList();
         assertEquals(expected, shown);
@@ -449,7 +455,7 @@ class RecoverTest extends RecoverFixture {
         start(
                 THREE.without(main("c")),
                 RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(10)));
-        killAfter("start_all", "--yes");
+        killAfter("remove_member", "--yes");
         assertEquals(
                 Set.of("pending"),
                 Set.copyOf(
@@ -480,7 +486,7 @@ class RecoverTest extends RecoverFixture {
                                 call.parameters().getOrDefault("VolumeInitializationRate", "none"))
                         .sorted()
                         .toList();
-        assertEquals(List.of("200", "200", "200", "none"), rates);
+        assertEquals(List.of("200", "200", "none", "none"), rates);
     }
 
     @Test

@@ -367,13 +367,13 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
     @Tag("ci")
     @Test
-    void a_restore_of_volumes_is_finished_although_a_switch_would_not_fit() throws IOException {
+    void a_restore_of_volumes_is_aborted_if_a_switch_does_not_fit() throws IOException {
         RecordedState state = loadRecord("8625c4a7-restore-volumes", 12);
         nodes.volumes.freeKib = 1000;
-
-        recover(JSON.treeToValue(state.latest("command"), String[].class)).mustEnd("done", 0);
-
-        assertNoKeyLost("main");
+        Harness.Ran stopped = recover(JSON.treeToValue(state.latest("command"), String[].class));
+        assertTrue(stopped.mustEnd("partial", 21).err().contains("MiB free"), stopped.shown());
+        recover(confirming("--abort")).mustEnd("done", 0);
+        assertEquals(ALL_KEYS, disk(main("a")).keys());
     }
 
     @Tag("ci")

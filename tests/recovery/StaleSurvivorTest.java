@@ -2,7 +2,6 @@ package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -231,11 +230,10 @@ class StaleSurvivorTest extends RebuildFixture {
     }
 
     @Test
-    void a_survivor_that_is_read_only_after_the_confirmation_changes_the_plan() {
+    void a_survivor_that_is_read_only_after_the_confirmation_gives_way_to_a_backup_with_more() {
         startWith(ONLY_C.withVolume(main("c"), World.Volume::detached), lateBackup);
-        assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover(confirming()).errors());
-        assertFalse(calls().contains("stage_database"), calls());
-        assertPlans("s3_backup", "all_since_snapshot");
+        Harness.Ran ran = recover(confirming()).mustEnd("done", 0);
+        assertEquals(List.of("s3_backup"), ran.texts("rebuilds", "from"));
     }
 
     @Test

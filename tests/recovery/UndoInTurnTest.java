@@ -52,18 +52,20 @@ class UndoInTurnTest extends RebuildFixture {
         detach(events());
         account.deleteVolumes(events());
         damageBackupsOfEvents();
-        killAfter("start_quorum", confirming());
+        killAfter("have_mounted", confirming());
 
         Harness.Ran refused = recover("--abort", "--yes").mustEnd("refused", 20);
 
-        assertEquals(1, refused.json().get("undo").size(), refused.shown());
+        assertEquals(3, refused.json().get("undo").size(), refused.shown());
         detach(
                 account.cloud().volumes().stream()
                         .filter(volume -> volume.tags().containsKey("k8s.io/etcd/events"))
                         .filter(volume -> volume.state().equals("in-use"))
                         .map(World.Volume::id)
                         .toList());
-        harness().paste(refused.json().at("/undo/0").asString() + " --yes").mustEnd("done", 0);
+        refused.json()
+                .get("undo")
+                .forEach(line -> harness().paste(line.asString() + " --yes").mustEnd("done", 0));
         assertEquals(mainA, account.found().get("main/a"));
         assertFalse(account.found().keySet().toString().contains("events"));
     }

@@ -114,37 +114,17 @@ class UnfinishedRecoveryTest extends RecoverFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void the_start_after_a_tag_fix_is_resumed_unless_it_was_done_by_hand(boolean isDoneByHand) {
-        String id = Worlds.id("vol", "spare");
-        Map<String, String> retired =
-                Map.of(
-                        "Name",
-                        "retired.c.etcd-main." + C,
-                        "etcd-ops/retired-by",
-                        "spare-" + id + ".1",
-                        "etcd-ops/parked/KubernetesCluster",
-                        C,
-                        "etcd-ops/parked/k8s.io/etcd/main",
-                        "c/a,b,c",
-                        "etcd-ops/cluster",
-                        C,
-                        "etcd-ops/etcd",
-                        "main",
-                        "etcd-ops/member",
-                        "c");
-        World.Volume spare = THREE.volume(main("c")).id(id).detached().tags(retired);
-        start(
-                HEALTHY.plus(spare)
-                        .withVolume(main("c"), volume -> volume.untag("k8s.io/etcd/main")));
-        Hook failing = nodes.on("start_all").fail("start_all went wrong");
+    void the_restart_after_a_tag_fix_is_resumed_unless_it_was_done_by_hand(boolean isDoneByHand) {
+        start(HEALTHY.withVolume(main("c"), volume -> volume.tag("k8s.io/etcd/main", "b/a,b,c")));
+        Hook failing = nodes.on("stop_manager").fail("the stop went wrong");
         Harness.Ran first = recover("--yes").mustEnd("partial", 21);
-        assertTrue(first.err().contains("start_all went wrong"), first.err());
+        assertTrue(first.err().contains("the stop went wrong"), first.err());
         failing.remove();
         if (isDoneByHand) {
             reportOnAllNodes("main.manager=77");
         }
         recover("--yes").mustEnd("done", 0);
-        assertEquals(!isDoneByHand, nodes.changes.contains("start_all"));
+        assertEquals(!isDoneByHand, nodes.changes.contains("stop_manager"));
     }
 
     @ParameterizedTest

@@ -299,7 +299,8 @@ final class Proofs {
     private boolean isSafetyCopy(Item snapshot) {
         boolean hadData =
                 now.record().of(etcd).walEnds().containsKey(snapshot.member())
-                        || now.record().confirmation().survivors(etcd).contains(snapshot.member());
+                        || now.record().of(etcd).floor().stream()
+                                .anyMatch(group -> group.containsKey(snapshot.volume()));
         boolean wasWiped = hadData && isEmptyOnNode(snapshot.volume());
         return isTakenByRecovery(snapshot) && !wasWiped;
     }

@@ -103,9 +103,7 @@ record Warnings(Inventory inventory, Kept kept) {
         if (getsMounted) {
             return comparedLater(item, question + "It is checked once a node has mounted it.");
         }
-        if (kept.source().isEmpty() && now.record().of(etcd()).expected().isPresent()) {
-            return comparedLater(item, question + "The quorum is compared with the newest copy.");
-        }
+
         return unread(item, item.name(), question + "It was not read.");
     }
 

@@ -14,8 +14,6 @@ import scripts.recovery.state.Peer;
 import scripts.recovery.state.UnusableCopy;
 import scripts.recovery.state.VolumeUsers;
 
-import steps.NodeStep;
-
 import store.BackupStore;
 
 import tags.ProblemCode;
@@ -60,26 +58,6 @@ public record NodeActions(
 
     /** A member for which a database is staged. */
     public record Recipient(MemberDisk disk, MemberUrls urls, Origin origin) {}
-
-    /**
-     * Returns false if the step has started its members, and they are not up yet.
-     *
-     * @param holdsApiServers whether they stay off, even if the step would start them
-     */
-    public boolean execute(NodeStep step, boolean holdsApiServers) throws Halt {
-        List<String> words = step.words();
-        if (step.operation() == NodeStep.Operation.JOIN_IN_TURN) {
-            // It would wait for each empty member in turn, but only a later step lets them join.
-            run(step.etcds(), call(step.targets(), "stop_etcd"));
-            words = call(step.targets(), "start_all");
-        }
-        Map<String, String> variables =
-                new HashMap<>(Map.of("HOLD_API_SERVERS", holdsApiServers ? "yes" : ""));
-        if (step.has(NodeStep.Effect.STARTS)) {
-            variables.put(WAITED, "0");
-        }
-        return hasEnded(run(step.etcds(), words, variables));
-    }
 
     public void stopApiServers(List<String> nodes) throws Halt {
         run(List.of(), call(nodes, "stop_api_servers"));
@@ -199,13 +177,6 @@ public record NodeActions(
         run(List.of(), onNodes(nodes, "write_record", encoded));
     }
 
-    /** Fails if the stopped member has a write after this revision. */
-    public void checkEndedAt(String etcd, MemberDisk member, long revision) throws Halt {
-        run(
-                List.of(etcd),
-                onVolume(member, "has_ended_at", member.state().token(), Long.toString(revision)));
-    }
-
     public void setAside(String etcd, MemberDisk member) throws Halt {
         run(List.of(etcd), onVolume(member, "set_aside"));
     }
@@ -244,10 +215,6 @@ public record NodeActions(
 
     public void acceptData(List<String> nodes) throws Halt {
         run(List.of(), onNodes(nodes, "set_trashcan_aside"));
-    }
-
-    public void fetchDatabase(String etcd, String node, Path to) throws Halt {
-        run(List.of(etcd), List.of("fetch_database", to.toString(), node));
     }
 
     /** Has this member's node apply the WAL in a member's files. */
@@ -385,9 +352,7 @@ public record NodeActions(
                                 "EVIDENCE",
                                 evidence.toString(),
                                 NodeLocks.RUN,
-                                runId,
-                                "HOLD_API_SERVERS",
-                                ""));
+                                runId));
         variables.putAll(more);
         return commands.run(variables, call, progress);
     }

@@ -3,10 +3,10 @@ package scripts.recovery.observe;
 import account.Volume;
 
 import cluster.EtcdCluster;
+import cluster.Verdict;
 
 import restore.RecoveryPoints;
 
-import scripts.recovery.plan.Planner;
 import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
@@ -21,11 +21,12 @@ import store.BackupStore;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Finds the unfinished recovery of a cluster, in its records or else in the state files. */
-public record RecordSearch(Observer observer, Planner planner, EvidenceFolders folders) {
+public record RecordSearch(Observer observer, EvidenceFolders folders) {
     /**
      * @param now with the unfinished record, or a new one
      */
@@ -45,7 +46,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
             if (finishServedSwitches(now)) {
                 now = observer.observe(record, stored.problems());
             }
-            record = planner.isOfEarlierOutage(now) ? fresh : record;
+            record = isOfEarlierOutage(now) ? fresh : record;
         }
         for (RecoveryRecord other : stored.records()) {
             record.supersede(other);
@@ -57,11 +58,37 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
             now = observer.observe(record, stored.problems());
         }
         settleRejoins(now);
+        new OlderConfirmation(now).convert();
         addWhatTheStateFilesShow(now);
         if (stored.isEmpty()) {
             addOwedBumps(now);
         }
         return new Found(now, stored);
+    }
+
+    /** Whether a quorum has served since the confirmation, and has been lost again. */
+    private static boolean isOfEarlierOutage(Observation now) {
+        Confirmation given = now.record().confirmation();
+        for (Map.Entry<String, Instant> served : BackupStore.served(now.stores()).entrySet()) {
+            String etcd = served.getKey();
+            EtcdRecord record = now.record().of(etcd);
+            boolean isLater =
+                    served.getValue().toEpochMilli()
+                            > Math.max(given.backups().getOrDefault(etcd, 0L), given.at());
+            boolean wasDown =
+                    given.points().containsKey(etcd)
+                            || record.restored().isPresent()
+                            || !record.floor().isEmpty() && record.begun().isEmpty();
+            if (wasDown
+                    && isLater
+                    && !now.serves(etcd)
+                    && now.etcd(etcd).verdict() == Verdict.LOST) {
+                return now.etcdNames().stream()
+                        .flatMap(name -> Switchover.of(name, now).stream())
+                        .noneMatch(Switchover::isUnderWay);
+            }
+        }
+        return false;
     }
 
     /** The run may have ended before it could record that. Returns whether there was one. */
@@ -124,10 +151,7 @@ public record RecordSearch(Observer observer, Planner planner, EvidenceFolders f
             EtcdRecord record = now.record().of(etcd);
             Optional<Rebuild> rejoin = record.begun().filter(Rebuild::rejoins);
             if (rejoin.isPresent() && Survivors.haveNewMember(rejoin.get(), now)) {
-                // If they elect no leader, the confirmation also covers a switch.
-                Confirmation given = now.record().confirmation();
                 now.record().finish(rejoin.get());
-                now.record().confirm(given);
             } else {
                 record.noteLoneSnapshot(now);
             }

@@ -10,6 +10,7 @@
 //SOURCES IncidentFile.java
 //SOURCES MemberCopies.java
 //SOURCES Observer.java
+//SOURCES OlderConfirmation.java
 //SOURCES Once.java
 //SOURCES ReadFailures.java
 //SOURCES RecordSearch.java

@@ -13,35 +13,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one etcd cluster is recovered.
+ * The data that one etcd cluster gets.
  *
- * @param isOnNodes whether its steps follow from what the nodes report. Otherwise they are those of
- *     {@code steps.RecoveryPlanner}
+ * @param rebuild empty if its members keep their data as it is
  * @param selection empty if no copies had to be compared
  */
 public record Choice(
         String etcd,
-        boolean isOnNodes,
         Optional<Rebuild> rebuild,
         Optional<Selection> selection,
         Optional<Halt> refusal) {
-    static Choice onVolumes(String etcd) {
-        return new Choice(etcd, false, Optional.empty(), Optional.empty(), Optional.empty());
-    }
-
-    /** The quorum keeps its data, and the other members are added to it. */
-    static Choice onNodes(String etcd) {
-        return new Choice(etcd, true, Optional.empty(), Optional.empty(), Optional.empty());
+    static Choice unchanged(String etcd) {
+        return new Choice(etcd, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     static Choice of(Rebuild rebuild) {
-        return new Choice(
-                rebuild.etcd(), true, Optional.of(rebuild), Optional.empty(), Optional.empty());
+        return new Choice(rebuild.etcd(), Optional.of(rebuild), Optional.empty(), Optional.empty());
     }
 
     static Choice withoutCopy(Ranking ranking) {
         String name = ranking.etcd();
-        Choice none = onVolumes(name).after(new Selection(ranking, Optional.empty()));
+        Choice none = unchanged(name).after(new Selection(ranking, Optional.empty()));
         if (!ranking.choices().isEmpty()) {
             return none.refused(
                     ProblemCode.HISTORIES_DIFFER,
@@ -55,22 +47,18 @@ public record Choice(
                         .limit(3)
                         .toList();
         return flaws.isEmpty()
-                ? none
+                ? none.refused(ProblemCode.DECISION_NEEDED, "No copy of " + name + " was found.")
                 : none.refused(ProblemCode.CHECK_FAILED, String.join(" ", flaws));
     }
 
     Choice after(Selection compared) {
-        return new Choice(etcd, isOnNodes, rebuild, Optional.of(compared), refusal);
+        return new Choice(etcd, rebuild, Optional.of(compared), refusal);
     }
 
     /** The members keep their own data, whatever else the ranking has. */
     Choice keepingMembers(Ranking ranking) {
         Optional<DataCopy> newest = ranking.newestSurvivor();
         return newest.isEmpty() ? this : after(new Selection(ranking, newest));
-    }
-
-    Choice toNodes() {
-        return new Choice(etcd, true, rebuild, selection, refusal);
     }
 
     /** With the data loss that the audit has found. */
@@ -84,7 +72,7 @@ public record Choice(
                 rebuild.filter(each -> leavesWrites && !each.keepsData())
                         .filter(each -> each.loss().compareTo(DataLoss.POSSIBLE) < 0)
                         .map(each -> each.with(DataLoss.POSSIBLE));
-        return new Choice(etcd, isOnNodes, worse.or(() -> rebuild), selection, refusal);
+        return new Choice(etcd, worse.or(() -> rebuild), selection, refusal);
     }
 
     Choice refused(ProblemCode code, String why) {
@@ -92,7 +80,7 @@ public record Choice(
     }
 
     Choice refused(Halt why) {
-        return new Choice(etcd, isOnNodes, rebuild, selection, Optional.of(why));
+        return new Choice(etcd, rebuild, selection, Optional.of(why));
     }
 
     /** Whether copies were compared, and none can be used or chosen. */
@@ -104,9 +92,7 @@ public record Choice(
 
     /** Plans nothing, and keeps the copies if none of them could be used. */
     Choice postponed() {
-        return selection
-                .filter(found -> found.used().isEmpty())
-                .map(onVolumes(etcd)::after)
-                .orElse(onVolumes(etcd));
+        return new Choice(
+                etcd, Optional.empty(), selection.filter(found -> found.used().isEmpty()), refusal);
     }
 }

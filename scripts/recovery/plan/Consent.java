@@ -1,30 +1,23 @@
 package scripts.recovery.plan;
 
-import cluster.EtcdCluster;
-
 import report.Problem;
 
 import scripts.recovery.audit.ListedCopy;
 import scripts.recovery.state.Confirmation;
-import scripts.recovery.state.EtcdRecord;
+import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.RestorePoint;
+import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Salvage;
 import scripts.recovery.state.Switchover;
-
-import sets.RecoveryPoint;
-import sets.RecoveryPoint.DataLoss;
 
 import store.BackupStore;
 
 import tags.ProblemCode;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,17 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
- * The one rule for consent: the operator confirms which copies are given up. A later plan that
- * gives up no more proceeds, whatever its method.
+ * The one rule for consent: the operator confirms a {@link Floor} for the data, the copies that are
+ * given up, and what is stopped. A later plan that takes no more proceeds, whatever its steps.
  */
-public record Consent(RecoveryPlan plan, KeptData kept) {
-    public Consent(RecoveryPlan plan) {
-        this(plan, KeptData.UNREVIEWED);
-    }
-
+public record Consent(RecoveryPlan plan) {
     private Observation now() {
         return plan.now();
     }
@@ -65,14 +53,59 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
      */
     public Optional<Halt> objectionAtStart(Optional<String> target) {
         if (!given().isGiven()) {
-            return question().filter(any -> needsReview()).or(this::lateBump).map(Consent::asking);
+            return question()
+                    .or(() -> Optional.of("The plan needs your confirmation."))
+                    .filter(_ -> needsReview())
+                    .map(Consent::asking);
         }
         Optional<String> served =
                 plan.rebuilds().stream()
                         .filter(each -> !each.isTo(target) && losesNewWrites(each))
                         .map(each -> each.etcd() + " has served since you confirmed the plan.")
                         .findFirst();
-        return question().or(() -> served).map(Consent::asking);
+        Optional<String> repair =
+                Optional.of("Another repair needs your confirmation.")
+                        .filter(_ -> hasOtherRepair());
+        return question().or(() -> served).or(() -> repair).map(Consent::asking);
+    }
+
+    /** A record can stay open for long. It covers what its runs have found, and no later fault. */
+    private boolean hasOtherRepair() {
+        RecoveryRecord record = now().record();
+        boolean isOnNode =
+                plan.failedVolumes().stream()
+                        .anyMatch(failed -> failed.node().isPresent() && !failed.isRecorded());
+        boolean isOfData =
+                plan.rebuilds().stream()
+                        .filter(Rebuild::keepsData)
+                        .anyMatch(each ->
+                                !record.hasCopied(each.key())
+                                        && !record.of(each.etcd()).hasChanged()
+                                        && record.of(each.etcd())
+                                                .begun()
+                                                .filter(begun ->
+                                                        begun.isBump()
+                                                                || begun.origin() == each.origin())
+                                                .isEmpty());
+        return (isOnNode || isOfData) && !given().plans().contains(plan.id());
+    }
+
+    /** Why a confirmed run may not go on with this plan. */
+    public Optional<Halt> objection() {
+        return question().map(Consent::asking);
+    }
+
+    /** The same for a stop that the plan has expected main to survive. */
+    public Optional<Halt> objectionTo(FailedVolume repaired) {
+        return ofDowntime(
+                        repaired.isNeededBy("main")
+                                ? new Downtime(true, List.of("main"))
+                                : Downtime.NONE)
+                .map(Consent::asking);
+    }
+
+    private static Halt asking(String why) {
+        return new Halt(ProblemCode.LOSS_NOT_CONFIRMED, why + " Review the plan.");
     }
 
     private boolean needsReview() {
@@ -86,6 +119,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         .anyMatch(copy ->
                                 !copy.is(ListedCopy.Standing.UNREAD)
                                         || copy.isWithinOperatorsReach()
+                                        || plan.restoresVolumes()
                                         || isBesideUnprovedQuorum(copy)
                                         || isOfReplacedMember(copy));
         return changesNodes
@@ -110,7 +144,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
     /** A later copy is not passed over unseen, even if it was given up before. */
     private boolean skipsLaterCopy(Selection selection) {
         String etcd = selection.ranking().etcd();
-        return plan.strategy().replacesData(etcd)
+        return plan.strategy().switches(etcd)
                 && !Observation.isExpendable(etcd)
                 && selection
                         .used()
@@ -127,7 +161,7 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
     private boolean isOfReplacedMember(ListedCopy copy) {
         boolean hasSurvivor =
                 plan.strategy().plans(copy.etcd(), each -> !each.survivors().isEmpty());
-        return plan.strategy().replacesData(copy.etcd())
+        return plan.strategy().switches(copy.etcd())
                 && now().disks(copy.etcd()).stream()
                         .filter(disk ->
                                 disk.volume().isPresent() && disk.volumeId().equals(copy.name()))
@@ -139,91 +173,64 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
         return now().serves(copy.etcd()) && plan.strategy().comparesCopies(copy.etcd());
     }
 
-    /** Empty to proceed with the next step. LOSS_NOT_CONFIRMED asks, and PLAN_DIFFERS refuses. */
-    public Optional<Halt> objection(RecoveryPlan previous) {
-        // A volume that works again can make a rebuild needless.
-        boolean hasChanged =
-                previous.rebuilds().stream()
-                        .filter(earlier ->
-                                earlier.isGoBack()
-                                        || previous.failedVolumes().isEmpty()
-                                                && !kept.mayLose(earlier.etcd()))
-                        .anyMatch(this::isDropped);
-        // A plan that waits for a copy is provisional.
-        boolean wasFinal =
-                previous.copies().awaited().isEmpty()
-                        || previous.rebuilds().stream().anyMatch(Rebuild::isGoBack);
-        if (hasChanged && wasFinal || plan.isAbort() != previous.isAbort()) {
-            String why = question().map(sentence -> sentence + " ").orElse("");
-            String message = "The plan has changed. " + why + "Review it again.";
-            return Optional.of(new Halt(ProblemCode.PLAN_DIFFERS, message));
-        }
-        boolean isHarmless =
-                plan.steps().get(0).action().has(Action.Effect.ONLY_SAVES) || plan.onlyLacksApi();
-        return isHarmless ? Optional.empty() : question().map(Consent::asking);
-    }
-
-    private static Halt asking(String why) {
-        return new Halt(ProblemCode.LOSS_NOT_CONFIRMED, why + " Review the plan.");
-    }
-
-    /** Whether the plan no longer brings back the data of this rebuild. */
-    private boolean isDropped(Rebuild earlier) {
-        List<Rebuild> known = new ArrayList<>(plan.rebuilds());
-        known.addAll(now().record().finishedRebuilds());
-        boolean isReplaced =
-                plan.strategy()
-                        .plans(
-                                earlier.etcd(),
-                                other ->
-                                        earlier.isGoBack() == other.isGoBack()
-                                                && !other.keepsData()
-                                                && kept.covers(other, plan));
-        return !earlier.keepsData()
-                && !earlier.awaitsMount()
-                && !isReplaced
-                && known.stream().noneMatch(other -> other.key().equals(earlier.key()));
-    }
-
-    private Optional<String> lateBump() {
-        return plan.bumps().stream()
-                .filter(etcd -> now().serves(etcd) && plan.strategy().volumeSteps().isEmpty())
-                .findFirst()
-                .map(etcd -> "Bumping the revision of " + etcd + " stops the API for a time.");
-    }
-
     private boolean losesNewWrites(Rebuild rebuild) {
         String etcd = rebuild.etcd();
         return rebuild.replacesDatabase()
                 && !rebuild.discarded().isEmpty()
+                && !floor(plan, etcd).onlyBumps()
                 && Switchover.of(etcd, now()).filter(Switchover::isDecided).isEmpty()
-                && (now().serves(etcd) || now().hasServedSinceConfirmation(etcd));
+                && (now().serves(etcd) && now().runsApiOnQuorum()
+                        || now().hasServedSinceConfirmation(etcd));
     }
 
     /** What the plan gives up or stops, and nobody has confirmed. */
-    public Optional<String> question() {
-        Optional<String> ofCopy =
-                unconfirmedCopies()
-                        .filter(copy -> !kept.mayLose(copy.etcd()))
-                        .map(copy -> "Newer data may exist. " + copy.message().summary())
-                        .findFirst();
-        return ofCopy.or(this::unconfirmedChange)
+    private Optional<String> question() {
+        return unconfirmedCopy()
+                .map(copy -> "Newer data may exist. " + copy.message().summary())
+                .or(this::breach)
+                .or(() ->
+                        Optional.of("Stopping a node needs your confirmation.")
+                                .filter(_ -> !given().stops().containsAll(plan.stopKeys())))
+                .or(() -> ofDowntime(plan.downtime()))
                 .or(() -> plan.unknownRecords().stream().map(Problem::summary).findFirst());
+    }
+
+    /** Why the chosen data may be less than the operator expects. */
+    public Optional<String> breach() {
+        return now().etcdNames().stream()
+                .flatMap(etcd -> floor(plan, etcd).breach().stream())
+                .findFirst();
+    }
+
+    private static Floor floor(RecoveryPlan of, String etcd) {
+        return new Floor(etcd, of.strategy(), of.expected());
+    }
+
+    /** Every quorum that commits survives, unless the confirmed plan has said otherwise. */
+    private Optional<String> ofDowntime(Downtime planned) {
+        Optional<Downtime> announced = now().record().downtime().filter(_ -> !plan.isAbort());
+        if (announced.filter(said -> !said.stopsApi()).isPresent()
+                && now().commits("main").committingNodes().isEmpty()) {
+            return Optional.of("main has lost its quorum since you confirmed the plan.");
+        }
+        // A plan for an API that was down promises nothing until the outage is over.
+        boolean isPartOfOutage =
+                !now().hasLeaders() || plan.strategy().switches("main") || !planned.stopsMain();
+        if (announced.map(said -> said.covers(planned)).orElse(isPartOfOutage)) {
+            return Optional.empty();
+        }
+        String what =
+                planned.stopsApi()
+                        ? "the Kubernetes API"
+                        : "the quorum of " + String.join(" and ", planned.quorums());
+        return Optional.of("The next steps stop " + what + " for a time.");
     }
 
     /** A copy that holds back the API servers, and the end of the recovery. */
     public Optional<ListedCopy> unconfirmedCopy() {
-        return unconfirmedCopies()
-                .filter(copy -> !Observation.isExpendable(copy.etcd()))
+        return plan.copies().givenUp().stream()
+                .filter(copy -> !Observation.isExpendable(copy.etcd()) && !isConfirmed(copy))
                 .findFirst();
-    }
-
-    private Stream<ListedCopy> unconfirmedCopies() {
-        return plan.copies().givenUp().stream().filter(copy -> !isConfirmed(copy));
-    }
-
-    static boolean isRecorded(ListedCopy copy, Observation now) {
-        return !Collections.disjoint(copy.keys(), now.record().confirmation().risks());
     }
 
     private boolean isConfirmed(ListedCopy copy) {
@@ -239,129 +246,39 @@ public record Consent(RecoveryPlan plan, KeptData kept) {
                         && (plan.failedVolumes().isEmpty()
                                 || copy.message().is(ProblemCode.SNAPSHOT_NOT_COMPARED));
         return wasImplied
-                || isRecorded(copy, now())
+                || !Collections.disjoint(copy.keys(), given().risks())
                 || given().risks().contains(ListedCopy.keyOf(copy.message()));
     }
 
-    private Optional<String> unconfirmedChange() {
-        Set<String> confirmed = carriedOver().rebuilds();
-        for (Rebuild rebuild : plan.rebuilds()) {
-            if (!completesRestore(rebuild) && !confirmed.contains(rebuild.key())) {
-                String lost =
-                        kept.lost(rebuild.etcd(), plan)
-                                .map(copy -> " It may lack writes of " + copy.name() + ".")
-                                .orElse("");
-                return Optional.of(
-                        "The plan for " + rebuild.etcd() + " needs your confirmation." + lost);
-            }
-        }
-        for (FailedVolume failed : plan.failedVolumes()) {
-            if (!confirmed.contains(failed.key())) {
-                return Optional.of("The repair of " + failed.id() + " needs your confirmation.");
-            }
-        }
-        if (!given().stops().containsAll(plan.stopKeys())) {
-            return Optional.of("Stopping a node needs your confirmation.");
-        }
-        boolean mayLoseData = !plan.rebuilds().stream().allMatch(Rebuild::keepsData);
-        for (RecoveryPoint point : plan.strategy().restorePoints()) {
-            RestorePoint accepted = given().points().get(point.etcd());
-            boolean losesMore = accepted == null || RestorePoint.of(point).losesMoreThan(accepted);
-            if (point.loss() != DataLoss.NONE && losesMore && !kept.mayLose(point.etcd())) {
-                String restore = "The restore of " + point.etcd();
-                return Optional.of(restore + " has another data loss than you confirmed.");
-            }
-            mayLoseData |= point.loss() != DataLoss.NONE;
-        }
-        Optional<String> deleted =
-                mayLoseData ? given().deletedVolume(now().facts()) : Optional.empty();
-        return deleted.map(volume -> volume + " was deleted after you confirmed the plan.");
-    }
-
-    /**
-     * The bump, the quota of restored data, and a member that returns late or cannot start that
-     * data belong to the confirmed restore.
-     */
-    private boolean completesRestore(Rebuild rebuild) {
-        EtcdRecord record = now().record().of(rebuild.etcd());
-        List<String> covered = new ArrayList<>();
-        record.rebuilt()
-                .filter(Rebuild::replacesDatabase)
-                .ifPresent(done -> covered.addAll(done.discarded()));
-        String token = now().quorumToken(rebuild.etcd()).orElse("none");
-        now().disks(rebuild.etcd()).stream()
-                .filter(disk -> disk.starts(token))
-                .forEach(disk -> covered.add(disk.member()));
-        boolean isCovered = record.hasNewIds() && covered.containsAll(rebuild.discarded());
-        return rebuild.isBump() || rebuild.keepsData() && given().isGiven() && isCovered;
-    }
-
-    /** The confirmation after the operator has accepted this plan. */
-    public Confirmation accepted(Instant time) {
+    /** Notes in the record that the operator has accepted this plan. */
+    public void accept(Instant time) {
         Set<String> plans = new TreeSet<>(given().plans());
         plans.add(plan.id());
         Set<String> stops = new TreeSet<>(given().stops());
         stops.addAll(plan.stopKeys());
         Set<String> risks = new TreeSet<>(given().risks());
         plan.namedCopies().excluded().forEach(copy -> copy.key().ifPresent(risks::add));
-        Map<String, RestorePoint> points = new TreeMap<>(given().points());
-        plan.strategy().restorePoints().forEach(p -> points.put(p.etcd(), RestorePoint.of(p)));
         Map<String, Long> backups = new TreeMap<>(given().backups());
         for (BackupStore store : now().stores()) {
             store.newestAt().ifPresent(at -> backups.put(store.etcd(), at.toEpochMilli()));
         }
-        return new Confirmation(
-                time.toEpochMilli(),
-                plans,
-                new TreeSet<>(plan.keys()),
-                stops,
-                risks,
-                points,
-                backups,
-                volumes(),
-                true);
-    }
-
-    /** The same confirmation, for the rebuilds and repairs of this plan that it covers. */
-    public Confirmation carriedOver() {
-        Set<String> keys = new TreeSet<>(kept.isReviewed() ? plan.keys() : List.of());
-        plan.rebuilds().stream()
-                .filter(rebuild -> !kept.covers(rebuild, plan))
-                .forEach(rebuild -> keys.remove(rebuild.key()));
-        plan.keys().stream().filter(given().rebuilds()::contains).forEach(keys::add);
-        plan.rebuilds().stream()
-                .filter(rebuild -> onlyRegainsQuorum(rebuild) && hasConfirmedData(rebuild))
-                .forEach(rebuild -> keys.add(rebuild.key()));
-        return given().withRebuilds(keys).withVolumes(volumes());
-    }
-
-    /** Whether another plan for the same data was confirmed, and none of that data is gone. */
-    private boolean hasConfirmedData(Rebuild rebuild) {
-        if (rebuild.origin() != Rebuild.Origin.MEMBER_FILES) {
-            return given().hasLoneSnapshot(rebuild.etcd(), rebuild.data().location());
-        }
-        List<String> confirmed = given().survivors(rebuild.etcd());
-        List<String> gone =
-                MemberDisk.names(
-                        now().disks(
-                                        rebuild.etcd(),
-                                        disk ->
-                                                disk.is(
-                                                        MemberDisk.Kind.MISSING,
-                                                        MemberDisk.Kind.EMPTY)));
-        return !Collections.disjoint(confirmed, rebuild.survivors())
-                && Collections.disjoint(confirmed, gone);
-    }
-
-    private Set<String> volumes() {
-        Set<String> ids = new TreeSet<>();
-        for (EtcdCluster etcd : now().etcds()) {
-            boolean isRebuilt = plan.strategy().rebuild(etcd.etcd()).isPresent();
-            etcd.members().stream()
-                    .filter(member -> member.counted() || isRebuilt)
-                    .flatMap(member -> member.volume().stream())
-                    .forEach(volume -> ids.add(volume.id()));
-        }
-        return ids;
+        RecoveryRecord record = now().record();
+        record.confirm(
+                new Confirmation(
+                        time.toEpochMilli(),
+                        plans,
+                        Set.of(),
+                        stops,
+                        risks,
+                        Map.of(),
+                        backups,
+                        Set.of(),
+                        true));
+        record.announced(
+                Optional.of(plan.downtime())
+                        .filter(downtime -> now().isApiUp() || downtime.stopsApi()));
+        now().etcdNames()
+                .forEach(etcd ->
+                        record.of(etcd).floor(floor(plan.fallback().orElse(plan), etcd).groups()));
     }
 }

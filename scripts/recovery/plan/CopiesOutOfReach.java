@@ -12,9 +12,6 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.StrayCopy;
 
 import sets.DeletedData;
-import sets.RecoveryPoint;
-
-import steps.Step;
 
 import store.BackupStore;
 
@@ -36,29 +33,26 @@ import java.util.stream.Collectors;
 record CopiesOutOfReach(Observation now, Choice choice) {
     private static final int MOST_PATHS = 3;
 
+    /** etcd-manager takes a backup this often. */
+    private static final Duration BACKUP_INTERVAL = Duration.ofMinutes(15);
+
     private String etcd() {
         return choice.etcd();
     }
 
     /**
-     * @param steps those on volumes that the plan takes
      * @param isReset whether other copies show that the present cluster has replaced an earlier one
      */
-    List<ListedCopy> all(List<Step> steps, boolean isReset) {
+    List<ListedCopy> all(boolean isReset) {
         if (Observation.isExpendable(etcd())) {
             return List.of();
         }
         if (isReset) {
             return before(Instant.MAX);
         }
-        Optional<RecoveryPoint> restore =
-                steps.stream()
-                        .flatMap(step -> step.recoveryPoints().stream())
-                        .filter(point -> point.etcd().equals(etcd()))
-                        .filter(point -> point.loss() != RecoveryPoint.DataLoss.NONE)
-                        .findFirst();
+
         Optional<Rebuild> rebuild = choice.rebuild().filter(it -> !it.keepsData() && !it.isBump());
-        if (restore.isEmpty() && rebuild.isEmpty() && hasOwnQuorum()) {
+        if (rebuild.isEmpty() && hasOwnQuorum()) {
             // Nothing is given up, so this needs no confirmation.
             return recentBirth().map(this::before).orElse(List.of()).stream()
                     .map(ListedCopy::asWarning)
@@ -68,7 +62,6 @@ record CopiesOutOfReach(Observation now, Choice choice) {
                 rebuild.map(Rebuild::data)
                         .filter(data -> data.at() > 0 && data.salvage() == null)
                         .map(data -> Instant.ofEpochMilli(data.at()))
-                        .or(() -> restore.flatMap(RecoveryPoint::source).map(it -> it.at()))
                         .or(() -> now.store(etcd()).flatMap(BackupStore::newestAt))
                         .orElse(Instant.EPOCH);
         List<ListedCopy> list = new ArrayList<>();
@@ -90,8 +83,8 @@ record CopiesOutOfReach(Observation now, Choice choice) {
     private static boolean mayBeLater(StrayCopy copy, MemberDisk disk, Instant keptUntil) {
         boolean hasGoneOn =
                 disk.is(MemberDisk.Kind.MEMBER)
-                        || copy.ownWalAt().minus(Signs.BACKUP_INTERVAL).isAfter(copy.writtenAt());
-        Duration longestLag = hasGoneOn ? Signs.BACKUP_INTERVAL : ClusterIdentity.KEPT_AFTER;
+                        || copy.ownWalAt().minus(BACKUP_INTERVAL).isAfter(copy.writtenAt());
+        Duration longestLag = hasGoneOn ? BACKUP_INTERVAL : ClusterIdentity.KEPT_AFTER;
         return copy.writtenAt().isAfter(keptUntil.minus(longestLag));
     }
 

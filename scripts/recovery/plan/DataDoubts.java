@@ -46,7 +46,7 @@ record DataDoubts(RebuildSources sources, Observation now) {
             }
             open = Optional.of(describe(reset.get()));
         }
-        Choice asItIs = Choice.onNodes(etcd);
+        Choice asItIs = Choice.unchanged(etcd);
         return open.map(doubt -> hasTarget ? asItIs : asItIs.refused(doubt.toHalt()));
     }
 

@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import account.Trace;
-
 import scripts.recovery.audit.Audit;
 import scripts.recovery.audit.Inventory;
 import scripts.recovery.audit.Item;
@@ -12,10 +10,6 @@ import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
-import sets.RecoveryPoint;
-
-import steps.CommandStep;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,26 +18,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Tells the {@link Audit} which data a choice keeps, and reads the copies that it asks for.
- *
- * @param usual the steps on volumes, if nothing were done on the nodes
- */
-record Examination(RebuildSources sources, Observation now, Strategy usual, Choice choice) {
+/** Tells the {@link Audit} which data a choice keeps, and reads the copies that it asks for. */
+record Examination(RebuildSources sources, Observation now, Choice choice) {
     private String etcd() {
         return choice.etcd();
     }
 
     /**
-     * @param taken the steps on volumes that the plan takes
+     * @param expected the state once the tags are right
      */
-    List<ListedCopy> list(Strategy taken) throws Halt {
-        List<ListedCopy> signs = new Signs(sources, now, choice).all(taken.volumeSteps());
+    List<ListedCopy> list(Observation expected) throws Halt {
+        List<ListedCopy> signs = new Signs(sources, now, choice).all();
         if (choice.refusal().isPresent() && choice.selection().isEmpty()) {
             return signs; // Nothing is kept or given up yet.
         }
         Inventory inventory = new Inventory(etcd(), now);
-        Kept kept = kept(taken);
+        Kept kept = kept(expected);
         List<DataCopy> readings = new ArrayList<>();
         choice.selection().ifPresent(found -> readings.addAll(found.ranking().copies()));
         while (true) {
@@ -57,14 +47,14 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
         }
     }
 
-    /** {@link Expectations} compares only the ranked copies with members that are read later. */
+    /** The members are ranked again once they are read. */
     private boolean isComparable(Kept kept) {
         return !kept.is(Kept.Basis.MEMBERS)
                 || choice.selection().orElseThrow().ranking().survivors().stream()
                         .allMatch(DataCopy::isRead);
     }
 
-    private Kept kept(Strategy taken) {
+    private Kept kept(Observation expected) {
         if (choice.selection().isPresent()) {
             return ofSelection(choice.selection().get());
         }
@@ -75,14 +65,11 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
         if (rebuild.isPresent()) {
             return ofNamed(rebuild.get().data());
         }
-        for (RecoveryPoint point : taken.restorePoints()) {
-            if (point.etcd().equals(etcd()) && point.loss() != RecoveryPoint.DataLoss.NONE) {
-                return Kept.of(Kept.Basis.COPY, volumesOf(point.survivors()))
-                        .until(point.source().map(RecoveryPoint.Source::at));
-            }
-        }
-        boolean serves = now.commits(etcd()).hasQuorum();
-        return Kept.of(serves ? Kept.Basis.SERVING : Kept.Basis.MEMBERS, volumesAfter(taken));
+        Set<String> volumes =
+                expected.etcd(etcd()).claimsNotRetired().stream()
+                        .map(claim -> claim.volume().id())
+                        .collect(Collectors.toSet());
+        return Kept.of(now.serves(etcd()) ? Kept.Basis.SERVING : Kept.Basis.MEMBERS, volumes);
     }
 
     private Kept ofSelection(Selection selection) {
@@ -107,14 +94,10 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
                 names.add(copy.name());
             }
         }
-        return Kept.of(onlyStarts() ? Kept.Basis.MEMBERS : Kept.Basis.COPY, names)
+        boolean onlyStarts = choice.rebuild().filter(Rebuild::formsQuorum).isEmpty();
+        return Kept.of(onlyStarts ? Kept.Basis.MEMBERS : Kept.Basis.COPY, names)
                 .from(used)
                 .until(selection.latestEnd());
-    }
-
-    private boolean onlyStarts() {
-        boolean restoresVolumes = !choice.isOnNodes() && usual.restoresQuorum(etcd());
-        return !restoresVolumes && choice.rebuild().filter(Rebuild::formsQuorum).isEmpty();
     }
 
     private boolean hasBegun(Rebuild rebuild) {
@@ -126,24 +109,5 @@ record Examination(RebuildSources sources, Observation now, Strategy usual, Choi
     private static Kept ofNamed(Rebuild.Data data) {
         return Kept.of(Kept.Basis.COPY, new HashSet<>(List.of(data.name(), data.location())))
                 .until(Optional.of(Instant.ofEpochMilli(data.at())));
-    }
-
-    private Set<String> volumesOf(List<String> members) {
-        return now.etcd(etcd()).claimsOfMembers().stream()
-                .filter(claim -> members.contains(claim.member()))
-                .map(claim -> claim.volume().id())
-                .collect(Collectors.toSet());
-    }
-
-    /** Those that these steps do not retire. */
-    private Set<String> volumesAfter(Strategy taken) {
-        Set<String> ids = new HashSet<>();
-        now.etcd(etcd()).claimsNotRetired().forEach(claim -> ids.add(claim.volume().id()));
-        for (CommandStep.Change change : taken.changes()) {
-            change.proposal().after(now.time()).volumes().stream()
-                    .filter(volume -> Trace.of(volume).isRetired())
-                    .forEach(volume -> ids.remove(volume.id()));
-        }
-        return ids;
     }
 }

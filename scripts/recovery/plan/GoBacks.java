@@ -2,6 +2,7 @@ package scripts.recovery.plan;
 
 import account.Snapshot;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 
 import report.Problem;
@@ -31,9 +32,10 @@ import tags.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the data that --to names, and decides whether that is a new go-back or an earlier one. */
-record GoBacks(RebuildSources sources, Observation now, Request request, History history) {
+record GoBacks(RebuildSources sources, Observation now, Request request) {
     /**
      * Whether the same --to only finishes the recorded go-back. Once an API server may have used
      * its data, only the id of the confirmed plan says so.
@@ -73,11 +75,9 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
 
     private boolean isBegunOrDone(String etcd, Optional<Rebuild> continued) {
         if (continued.isEmpty()) {
-            return wasRestored(etcd) && (request.isRetry() || hasJustFinished(etcd));
+            return wasRestored(etcd) && request.isRetry();
         }
-        boolean wasInUse =
-                history.steps().isEmpty()
-                        && Switchover.of(etcd, now).filter(Switchover::isServed).isPresent();
+        boolean wasInUse = Switchover.of(etcd, now).filter(Switchover::isServed).isPresent();
         return continued.get().isTo(request.target()) && (request.isRetry() || !wasInUse);
     }
 
@@ -90,12 +90,45 @@ record GoBacks(RebuildSources sources, Observation now, Request request, History
     }
 
     boolean hasJustFinished(String etcd) {
-        return history.has(Action.START_SWITCHED, etcd)
+        return request.goBack() == Request.GoBack.BEGUN_IN_THIS_RUN
                 && now.record().of(etcd).rebuilt().filter(Rebuild::isGoBack).isPresent();
     }
 
+    /** Returns what the plan must say about --to. Throws if no etcd cluster has that data. */
+    List<Problem> check(List<Choice> choices) throws Halt {
+        List<Rebuild> planned =
+                choices.stream().flatMap(choice -> choice.rebuild().stream()).toList();
+        Optional<String> target = request.target();
+        if (target.isPresent()
+                && Stream.concat(planned.stream(), now.record().finishedRebuilds().stream())
+                        .noneMatch(each -> each.isTo(target))) {
+            String unread = now.stores().isEmpty() ? " The state store could not be read." : "";
+            throw new Halt(
+                    ProblemCode.NO_SNAPSHOT,
+                    "No snapshot set or S3 backup named " + target.get() + " was found." + unread);
+        }
+        Stream<Problem> cancelled =
+                now.record().etcds().stream()
+                        .flatMap(etcd -> etcd.begun().stream())
+                        .filter(begun ->
+                                begun.isGoBack()
+                                        && begun.restoresBackup()
+                                        && !begun.isTo(target)
+                                        && !planned.contains(begun))
+                        .map(begun ->
+                                Problem.warning(
+                                        ProblemCode.GO_BACK_CANCELLED,
+                                        "",
+                                        "The interrupted restore of "
+                                                + begun.description()
+                                                + " is not continued.",
+                                        "To go back to it and lose all later writes, add --to "
+                                                + CommandWords.quoted(begun.data().name())));
+        return Stream.concat(cancelled, ofRepeatedTarget().stream()).toList();
+    }
+
     /** Says which of its two meanings a repeated --to has. */
-    List<Problem> notes() {
+    private List<Problem> ofRepeatedTarget() {
         List<String> etcds =
                 now.etcdNames().stream()
                         .filter(etcd -> wasRestored(etcd) && !hasJustFinished(etcd))

@@ -1,12 +1,9 @@
 package scripts.recovery.plan;
 
 import account.Snapshot;
-import account.SnapshotRecord;
 import account.Volume;
 
 import cluster.EtcdCluster;
-
-import image.EtcdVersion;
 
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
@@ -20,13 +17,7 @@ import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;
 import scripts.recovery.state.UnusableCopy;
 
-import sets.RecoveryPoint;
 import sets.RecoveryPoint.DataLoss;
-
-import steps.PlanningState;
-import steps.RecoveryPlanner;
-
-import tags.OwnTags;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,31 +32,20 @@ import java.util.Set;
 final class Methods {
     private final RebuildSources sources;
     private final Observation now;
-    private final PlanningState planning;
+
     private final EtcdCluster etcd;
     private final String name;
     private final Placement placement;
     private final List<MemberDisk> disks;
 
-    Methods(RebuildSources sources, Observation now, PlanningState planning, String name) {
+    Methods(RebuildSources sources, Observation now, String name) {
         this.sources = sources;
         this.now = now;
-        this.planning = planning;
+
         this.name = name;
         etcd = now.etcd(name);
         placement = now.placement(name);
         disks = now.disks(name);
-    }
-
-    Choice fromBestCopy() throws Halt {
-        // A restore of volumes would keep the same data, and need a confirmation of its own.
-        boolean mayRestoreVolumes = keepsIds() && !now.record().confirmation().hasRebuildOf(name);
-        return fromBestCopy(mayRestoreVolumes ? setOfVolumeRestore() : Optional.empty());
-    }
-
-    /** For members that could elect a leader, and lack the writes of another copy. */
-    Choice bySwitch() throws Halt {
-        return fromBestCopy(Optional.empty());
     }
 
     Ranking ranking() throws Halt {
@@ -90,92 +70,20 @@ final class Methods {
                 copies.stream().filter(copy -> !isConfirmedForeign(copy)).toList());
     }
 
-    /** Whether the members can get a quorum under their present ids. */
-    private boolean keepsIds() {
-        return failedRejoin().isEmpty() && now.commits(name).listsKopsMembers();
-    }
-
     private Optional<FailedRejoin> failedRejoin() {
         return now.record().of(name).failedRejoin();
     }
 
-    /**
-     * The steps on volumes would go by EC2's status, and by the snapshots from before a remount.
-     */
-    private boolean hasFailedVolume() {
-        return now.record().of(name).hasFailedVolume();
-    }
-
-    private boolean hasUnfitMember() {
-        return planning.nodeReport(name).hasUnfitMember();
-    }
-
-    /** Whether the members are of several etcd clusters, or one cannot get a node. */
-    private boolean hasStrayMember() {
-        return !MemberDisk.areOfOneCluster(disks) || !placement.leftOut().isEmpty();
-    }
-
-    /**
-     * The snapshots that the steps on volumes would restore, if nothing on the nodes prevents those
-     * steps.
-     */
-    private Optional<RecoveryPoint.Source> setOfVolumeRestore() {
-        boolean lacksNodes = !placement.absent().isEmpty() && !now.nodes().isEmpty();
-        boolean isReadable = now.whySnapshotsAreUnread().isEmpty();
-        // Those steps take a volume for blank only once they have read its snapshot.
-        boolean hidesBlankVolume =
-                !planning.nodeReport(name).empty().isEmpty()
-                        && (!isReadable || sources.readings().areSnapshotsRefused());
-        if (etcd.isAtHome(now.facts())
-                || hidesBlankVolume
-                || hasFailedVolume()
-                || hasStrayMember()
-                || lacksNodes && isReadable) {
-            return Optional.empty();
-        }
-        return RecoveryPlanner.sourceOfQuorum(planning, name).filter(this::canJoinMembers);
-    }
-
-    /** A restored member starts with the etcd that wrote it, which exits beside a later minor. */
-    private boolean canJoinMembers(RecoveryPoint.Source set) {
-        List<EtcdVersion> ofMembers =
-                disks.stream()
-                        .filter(disk -> disk.is(Kind.MEMBER))
-                        .map(disk -> new EtcdVersion(disk.state().version()))
-                        .toList();
-        return now.facts().snapshots().values().stream()
-                .filter(snapshot -> set.name().equals(snapshot.tags().get(OwnTags.SET)))
-                .filter(snapshot -> name.equals(snapshot.tags().get(OwnTags.ETCD)))
-                .flatMap(snapshot -> SnapshotRecord.etcdVersion(snapshot).stream())
-                .map(EtcdVersion::new)
-                .noneMatch(written -> ofMembers.stream().anyMatch(written::isOfEarlierMinorThan));
-    }
-
-    /**
-     * @param set that can become volumes
-     */
-    private Choice fromBestCopy(Optional<RecoveryPoint.Source> set) throws Halt {
+    Choice fromBestCopy() throws Halt {
         Set<String> damaged = new HashSet<>();
         Ranking ranking = ranking(damaged);
         while (true) {
             Optional<DataCopy> best = answeringMember(ranking).or(ranking::best);
-            // A restore of volumes would count a member whose damage only its files have shown.
-            boolean hidesDamage =
-                    disks.stream()
-                            .filter(disk -> disk.is(Kind.MEMBER))
-                            .anyMatch(ranking::showsDamage);
-            Optional<RecoveryPoint.Source> usable = set.filter(any -> !hidesDamage);
-            Optional<Choice> blind = fromUnreadSnapshot(ranking, usable);
-            if (blind.isPresent()) {
-                return blind.get();
-            }
-            if (best.isEmpty()) {
-                return Choice.withoutCopy(ranking);
+            Optional<Choice> blind = fromUnreadSnapshots(ranking);
+            if (blind.isPresent() || best.isEmpty()) {
+                return blind.isPresent() ? blind.get() : Choice.withoutCopy(ranking);
             }
             Selection selection = new Selection(ranking, best);
-            if (usable.filter(source -> continuesRestore(source, selection)).isPresent()) {
-                return Choice.onVolumes(name).after(selection);
-            }
             try {
                 Optional<Rebuild> rebuild = from(selection);
                 if (rebuild.isPresent()) {
@@ -184,10 +92,10 @@ final class Methods {
                 damaged.add(best.get().member());
                 ranking = ranking(damaged);
             } catch (Halt failed) {
-                return Choice.onVolumes(name).after(selection).refused(failed);
+                return Choice.unchanged(name).after(selection).refused(failed);
             } catch (UnusableCopy unusable) {
                 if (best.get().is(DataCopy.Kind.MEMBER)) {
-                    return Choice.onVolumes(name).after(selection).refused(unusable.toHalt());
+                    return Choice.unchanged(name).after(selection).refused(unusable.toHalt());
                 }
                 ranking = ranking.replacing(best.get(), remainsOf(best.get(), unusable, ranking));
             }
@@ -234,50 +142,51 @@ final class Methods {
                 .isPresent();
     }
 
-    /** A confirmed restore of volumes is finished, as long as it has the best data. */
-    private boolean continuesRestore(RecoveryPoint.Source set, Selection selection) {
-        if (!now.record().confirmation().points().containsKey(name)) {
-            return false;
-        }
-        DataCopy best = selection.used().orElseThrow();
-        if (!selection.ranking().survivors().isEmpty()) {
-            return best.is(DataCopy.Kind.MEMBER)
-                    && selection.ranking().copies().stream()
-                            .filter(copy -> copy.data().name().equals(set.name()))
-                            .allMatch(copy ->
-                                    selection.ranking().isCurrent(copy)
-                                            && !copy.hasOtherHistoryThan(best));
-        }
-        return best.data().name().equals(set.name()) && best.data().salvage() == null;
-    }
-
     /** Snapshots that cannot be read can still become volumes. Only their time ranks them. */
-    private Optional<Choice> fromUnreadSnapshot(
-            Ranking ranking, Optional<RecoveryPoint.Source> set) {
+    private Optional<Choice> fromUnreadSnapshots(Ranking ranking) {
         Instant known = ranking.best().map(DataCopy::seenAt).orElse(Instant.MIN);
+        // An unread snapshot of a volume that still exists has no more than that volume.
         List<DataCopy> later =
                 ranking.copies().stream()
                         .filter(copy ->
-                                copy.is(DataCopy.Kind.SNAPSHOT) && copy.position().isEmpty())
-                        .filter(copy -> copy.seenAt().isAfter(known) && ranking.choices().isEmpty())
+                                copy.is(DataCopy.Kind.SNAPSHOT)
+                                        && copy.position().isEmpty()
+                                        && copy.volume().isEmpty())
+                        .filter(copy ->
+                                copy.seenAt().isAfter(known)
+                                        && ranking.choices().isEmpty()
+                                        && canBecomeSurvivor(copy))
                         .sorted(Comparator.comparing(DataCopy::seenAt).reversed())
                         .toList();
-        if (set.isPresent() && set.get().at().isAfter(known) && ranking.choices().isEmpty()) {
-            Optional<DataCopy> ofSet =
-                    later.stream()
-                            .filter(copy -> copy.data().name().equals(set.get().name()))
-                            .findFirst();
-            if (ofSet.isPresent() || ranking.best().isEmpty()) {
-                return Optional.of(Choice.onVolumes(name).after(new Selection(ranking, ofSet)));
-            }
-        }
-        // An unread snapshot of a volume that still exists has no more than that volume.
         return later.stream()
-                .filter(copy -> copy.volume().isEmpty() && canBecomeSurvivor(copy))
                 .findFirst()
-                .map(copy ->
-                        Choice.of(aroundSnapshot(copy))
-                                .after(new Selection(ranking, Optional.of(copy))));
+                .map(newest -> {
+                    // One member may lag. A quorum of a set has every acknowledged write.
+                    List<String> members =
+                            later.stream()
+                                    .filter(copy -> copy.data().name().equals(newest.data().name()))
+                                    .map(DataCopy::member)
+                                    .distinct()
+                                    .limit(etcd.quorum())
+                                    .sorted()
+                                    .toList();
+                    Rebuild.Data data =
+                            members.size() > 1 || disks.size() == 1
+                                    ? newest.data()
+                                    : new Rebuild.Data(
+                                            newest.name(), newest.data().at(), newest.name());
+                    Rebuild lone =
+                            new Rebuild(
+                                    name,
+                                    Origin.LONE_SNAPSHOT,
+                                    data,
+                                    members,
+                                    List.of(),
+                                    DataLoss.ALL_SINCE_SNAPSHOT,
+                                    "",
+                                    false);
+                    return Choice.of(lone).after(new Selection(ranking, Optional.of(newest)));
+                });
     }
 
     /** Empty if the best copy is a member whose files turn out to be damaged. */
@@ -374,14 +283,17 @@ final class Methods {
     /** Its new volume must not replace one that may hold data. */
     private boolean canBecomeSurvivor(DataCopy snapshot) {
         MemberDisk own = diskOf(snapshot);
-        boolean isFree = own.is(Kind.MISSING, Kind.EMPTY) || now.facts().isBlank(own.volumeId());
+        boolean isFree =
+                own.is(Kind.MISSING)
+                        || own.is(Kind.EMPTY) && !own.volume().orElseThrow().isMadeEmpty()
+                        || now.facts().isBlank(own.volumeId());
 
         return isFree
                 && !placement.leftOut().contains(own)
                 && snapshot.data().salvage() == null
                 && failedRejoin().isEmpty()
                 && Survivors.all(name, now).isEmpty()
-                && !hasUnfitMember()
+                && now.unfit(name).isEmpty()
                 && mayMount(now.facts().snapshots().get(snapshot.name()));
     }
 
@@ -390,20 +302,6 @@ final class Methods {
         EtcdRecord record = now.record().of(name);
         boolean wasTried = record.hasFailedVolumeFrom(snapshot.id(), now.facts());
         return snapshot.isCompleted() && !wasTried && !record.isOfFailedVolume(snapshot);
-    }
-
-    private Rebuild aroundSnapshot(DataCopy snapshot) {
-        Rebuild.Data data =
-                new Rebuild.Data(snapshot.name(), snapshot.data().at(), snapshot.name());
-        return new Rebuild(
-                name,
-                Origin.LONE_SNAPSHOT,
-                data,
-                List.of(snapshot.member()),
-                List.of(),
-                DataLoss.ALL_SINCE_SNAPSHOT,
-                "",
-                false);
     }
 
     private MemberDisk diskOf(DataCopy copy) {

@@ -10,6 +10,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Switchover;
 import scripts.recovery.state.UnusableCopy;
 
 import tags.ProblemCode;
@@ -82,7 +83,7 @@ record Notes(RebuildSources sources, Observation now) {
 
     private boolean bringsBackQuotaAlarm(Rebuild rebuild) {
         try {
-            return SwitchSteps.mustBeStaged(rebuild, now)
+            return Switchover.mustBeStaged(rebuild, now)
                     && sources.fetch(rebuild, now)
                             .contents()
                             .alarms()

@@ -1,7 +1,5 @@
 package scripts.recovery.plan;
 
-import account.Volume;
-
 import history.CopyOrder;
 
 import scripts.recovery.audit.Histories;
@@ -14,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Orders all copies of one etcd cluster's data: first by their history, then by their position in
@@ -156,23 +153,5 @@ public final class Ranking {
 
     private boolean rivalsSurvivors(DataCopy copy) {
         return isCurrent(copy) && copy.isRead() && !copy.is(Kind.MEMBER) && !isInSurvivor(copy);
-    }
-
-    Histories histories() {
-        return histories;
-    }
-
-    /** A member's WAL, and what was saved from it, share their name. */
-    private Stream<DataCopy> named(String name) {
-        return current.stream().filter(copy -> copy.name().equals(name));
-    }
-
-    /** The same, and the snapshot that stands for the volume of an absent member. */
-    Stream<DataCopy> readingsOf(String name) {
-        Stream<DataCopy> absent =
-                current.stream()
-                        .filter(copy -> copy.is(Kind.ABSENT_MEMBER))
-                        .filter(copy -> copy.volume().map(Volume::id).equals(Optional.of(name)));
-        return Stream.concat(named(name), absent);
     }
 }

@@ -10,7 +10,6 @@ import restore.Proposal;
 
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
-import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.Machine;
@@ -18,6 +17,7 @@ import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RestoreSupport;
+import scripts.recovery.state.Switchover;
 import scripts.recovery.state.UnusableCopy;
 
 import tags.ProblemCode;
@@ -47,7 +47,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 }
                 if (rebuild.awaitsMount()) {
                     checkPrograms(rebuild.etcd(), now.versions(rebuild.etcd()).current());
-                } else if (SwitchSteps.mustBeStaged(rebuild, now)) {
+                } else if (Switchover.mustBeStaged(rebuild, now)) {
                     checkBackup(rebuild);
                 }
                 if (!Survivors.toSetAside(rebuild, now).isEmpty()) {
@@ -79,12 +79,10 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
         }
     }
 
-    /** The etcd version that starts the data. A bump keeps the one that runs. */
+    /** The etcd version that starts the data. */
     public String version(Rebuild rebuild) throws Halt, UnusableCopy {
-        EtcdVersions versions = now.versions(rebuild.etcd());
-        return rebuild.restoresBackup()
-                ? versions.forData(sources.fetch(rebuild, now).version(), rebuild.description())
-                : versions.current();
+        return now.versions(rebuild.etcd())
+                .forData(sources.fetch(rebuild, now).version(), rebuild.description());
     }
 
     /**
@@ -133,7 +131,7 @@ public record RebuildChecks(RebuildSources sources, Observation now) {
                 return rebuild.origin() == Rebuild.Origin.QUORUM;
             }
         }
-        boolean hasOtherWork = strategy.hasRebuilds() || !strategy.volumeSteps().isEmpty();
+        boolean hasOtherWork = strategy.hasRebuilds();
         return !hasOtherWork
                 && !now.record().of(etcd).hasNewQuorum()
                 && now.emptyMembers().stream().anyMatch(m -> m.startsWith(etcd + "/"));

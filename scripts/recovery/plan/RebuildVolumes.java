@@ -5,20 +5,15 @@ import account.Volume;
 
 import restore.Proposal;
 
+import scripts.recovery.audit.Inventory;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
-import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Finds the volumes that the members of an etcd cluster still need. */
 public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation now) {
@@ -29,59 +24,12 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
 
     /** A zone without a node may be down, so its volume waits for the node. */
     public List<Proposal> forRunningNodes() {
-        return proposals(now.placement(etcd).present());
+        return MemberDisk.doubt(now.etcd(etcd)).isEmpty()
+                ? proposals(now.placement(etcd).present())
+                : List.of();
     }
 
-    /** Those that are created now. */
-    public List<Proposal> due() {
-        return lacksQuorum()
-                ? proposals(forQuorum(now.placement(etcd).present()))
-                : forRunningNodes();
-    }
-
-    /** Whether no quorum serves the data that the plan keeps. */
-    boolean lacksQuorum() {
-        return !now.serves(etcd) || rebuild.filter(Rebuild::formsQuorum).isPresent();
-    }
-
-    /** Leaves out the members whose empty volumes can wait until the API is back. */
-    List<MemberDisk> forQuorum(List<MemberDisk> members) {
-
-        Placement placement = now.placement(etcd);
-        Predicate<MemberDisk> cannotStart =
-                disk ->
-                        placement
-                                .nodeOf(disk)
-                                .filter(node -> node.member(etcd).cannotStart())
-                                .isPresent();
-        List<MemberDisk> missing =
-                members.stream()
-                        .filter(disk -> disk.is(Kind.MISSING) && snapshotFor(disk).isEmpty())
-                        .sorted(
-                                Comparator.<MemberDisk, Boolean>comparing(cannotStart::test)
-                                        .thenComparing(disk -> placement.nodeOf(disk).isEmpty()))
-                        .toList();
-        long able =
-                members.stream()
-                        .filter(disk -> !missing.contains(disk) && !cannotStart.test(disk))
-                        .count();
-        long needed = Math.max(0, now.etcd(etcd).quorum() - able);
-        // Any node of a zone may take a new volume, so a zone gets all of its volumes at once.
-        List<String> zones =
-                missing.stream().limit(needed).flatMap(disk -> zoneOf(disk).stream()).toList();
-        List<MemberDisk> later =
-                missing.stream()
-                        .skip(needed)
-                        .filter(disk -> zoneOf(disk).filter(zones::contains).isEmpty())
-                        .toList();
-        return members.stream().filter(disk -> !later.contains(disk)).toList();
-    }
-
-    private Optional<String> zoneOf(MemberDisk disk) {
-        return now.placement(etcd).nodeOf(disk).map(node -> node.instance().zone());
-    }
-
-    private List<Proposal> proposals(List<MemberDisk> disks) {
+    public List<Proposal> proposals(List<MemberDisk> disks) {
         List<Proposal> all = new ArrayList<>();
         for (MemberDisk disk : disks) {
             Optional<Snapshot> snapshot = snapshotFor(disk);
@@ -94,51 +42,42 @@ public record RebuildVolumes(String etcd, Optional<Rebuild> rebuild, Observation
         return all;
     }
 
-    /** The lone snapshot, if this is its member and has no volume from it yet. */
-    private Optional<Snapshot> snapshotFor(MemberDisk disk) {
-        return rebuild.filter(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT)
-                .filter(each -> each.survivors().contains(disk.member()) && !disk.is(Kind.MEMBER))
-                .map(each -> each.data().location())
-                .filter(id -> !disk.volume().map(Volume::snapshot).equals(Optional.of(id)))
-                .map(now.facts().snapshots()::get);
+    /** Whether this member gets a new volume. */
+    public boolean isNew(MemberDisk disk) {
+        return disk.is(Kind.MISSING) || snapshotFor(disk).isPresent();
     }
 
-    /** Whether a single member gets a volume from a snapshot. */
-    public boolean restoresOnlyMember() {
-        return now.disks(etcd).size() == 1 && snapshotFor(now.disks(etcd).get(0)).isPresent();
+    /** Whether a snapshot that cannot be read is still to become a volume, and can. */
+    boolean lacksRestoredVolume() {
+        return now.disks(etcd).stream()
+                .filter(disk ->
+                        disk.is(Kind.MISSING, Kind.EMPTY)
+                                && !now.placement(etcd).leftOut().contains(disk))
+                .flatMap(disk -> snapshotFor(disk).stream())
+                .anyMatch(snapshot ->
+                        !now.record().of(etcd).hasFailedVolumeFrom(snapshot.id(), now.facts()));
     }
 
-    /** Whether a mounted empty volume is in the place of the one from the lone snapshot. */
+    /** Whether a mounted empty volume is in the place of one from a snapshot. */
     public boolean mustDetach() {
         return now.disks(etcd).stream()
-                .anyMatch(d -> d.is(Kind.EMPTY) && snapshotFor(d).isPresent());
+                .anyMatch(disk -> disk.is(Kind.EMPTY) && snapshotFor(disk).isPresent());
     }
 
-    /**
-     * One step for all these etcd clusters. Empty if their volumes are mounted.
-     *
-     * @param members those of an etcd cluster that will have a node by then
-     */
-    static Optional<PlannedStep> step(
-            List<RebuildVolumes> all, Function<String, List<MemberDisk>> members) {
-        List<String> created = new ArrayList<>();
-        Set<String> etcds = new LinkedHashSet<>();
-        for (RebuildVolumes volumes : all) {
-            for (MemberDisk disk : members.apply(volumes.etcd)) {
-                boolean isNew = disk.is(Kind.MISSING) || volumes.snapshotFor(disk).isPresent();
-                if (isNew) {
-                    created.add(volumes.etcd + "/" + disk.member());
-                }
-                if (isNew || disk.node().isEmpty()) {
-                    etcds.add(volumes.etcd);
-                }
-            }
-        }
-        String does =
-                created.isEmpty()
-                        ? "mount the volumes of %s"
-                        : "create and mount volumes for "
-                                + String.join(", ", created).replace("%", "%%");
-        return Action.PROVIDE_VOLUMES.onAll(etcds, does);
+    /** The snapshot from which this member gets its volume, unless it has that already. */
+    private Optional<Snapshot> snapshotFor(MemberDisk disk) {
+        Inventory inventory = new Inventory(etcd, now);
+        return rebuild.filter(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT)
+                .filter(each -> each.survivors().contains(disk.member()) && !disk.is(Kind.MEMBER))
+                .flatMap(lone ->
+                        inventory.snapshots().stream()
+                                .filter(item -> item.member().equals(disk.member()))
+                                .map(inventory::snapshot)
+                                .filter(snapshot ->
+                                        snapshot.id().equals(lone.data().location())
+                                                || lone.isTo(snapshot.record().set()))
+                                .findFirst())
+                .filter(snapshot ->
+                        !disk.volume().map(Volume::snapshot).equals(Optional.of(snapshot.id())));
     }
 }

@@ -5,7 +5,6 @@ import cluster.Plan;
 import report.Problem;
 
 import restore.InheritedTags;
-import restore.Proposal;
 
 import scripts.recovery.audit.CopyList;
 import scripts.recovery.audit.ListedCopy;
@@ -15,16 +14,16 @@ import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.Trashed;
 
 import sets.RecoveryPoint;
 
-import steps.CommandStep;
-import steps.NodeStep;
-import steps.Step;
-
 import store.BackupStore;
+
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -33,107 +32,214 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * The steps from an observed state, and what they may lose.
+ * The data that a recovery keeps from an observed state, what it may lose, and its steps.
  *
- * @param expected the state from which the rebuilds start. It differs while tags or failed volumes
- *     must be repaired first
- * @param isAbort whether the steps return to the state before the recovery
- * @param refusal why the request cannot be carried out
- * @param failedVolumes those that it repairs
+ * @param obstacle why the data cannot be recovered in this state
  * @param fallback the plan that follows if no remount succeeds, unless that needs no other data
  */
 public record RecoveryPlan(
-        Observation now,
-        Observation expected,
+        Kind kind,
+        VolumeRepairs repairs,
         Strategy strategy,
-        List<PlannedStep> steps,
         Revisions revisions,
-        boolean isAbort,
-        Optional<Halt> refusal,
-        List<FailedVolume> failedVolumes,
-        Optional<RecoveryPlan> fallback) {
+        Optional<Halt> obstacle,
+        Optional<RecoveryPlan> fallback,
+        List<PlannedStep> steps) {
+    /** How far its steps lead. */
+    public enum Kind {
+        RECOVERY,
+        /** To more knowledge, which may end the obstacle. */
+        FIRST_PART,
+        /** To the state before the recovery. */
+        ABORT
+    }
+
     /**
      * @param points the results of the restores so far and of the planned ones
-     * @param bumps the etcd clusters whose revision a later step bumps
      * @param warnings about revisions that go back
      */
-    public record Revisions(
-            List<RecoveryPoint> points, List<String> bumps, List<Problem> warnings) {
-        static final Revisions NONE = new Revisions(List.of(), List.of(), List.of());
+    public record Revisions(List<RecoveryPoint> points, List<Problem> warnings) {
+        static final Revisions NONE = new Revisions(List.of(), List.of());
     }
 
-    static RecoveryPlan of(
-            Observation now,
-            Strategy strategy,
-            List<PlannedStep> steps,
-            Revisions revisions,
-            boolean isAbort) {
+    static RecoveryPlan ofAbort(Observation now, List<Doubt> doubts, Optional<Halt> refusal) {
+        Strategy none = new Strategy(List.of(), CopyList.NONE, now.damagedRecords(), doubts);
         return new RecoveryPlan(
-                now,
-                now,
-                strategy,
-                steps,
-                revisions,
-                isAbort,
+                Kind.ABORT,
+                VolumeRepairs.none(now),
+                none,
+                Revisions.NONE,
+                refusal,
                 Optional.empty(),
-                List.of(),
-                Optional.empty());
+                List.of());
     }
 
-    RecoveryPlan refused(Halt why) {
-        return with(strategy, List.of(), Revisions.NONE, Optional.of(why));
-    }
-
-    /** What is left of it if its steps are not taken yet. */
-    RecoveryPlan postponed(List<Problem> notes) {
-        return with(strategy.postponed(notes), List.of(), Revisions.NONE, Optional.empty());
-    }
-
-    RecoveryPlan with(Strategy other) {
-        return with(other, steps, revisions, refusal);
-    }
-
-    /** A refusal stays only if there is no step to take. */
-    RecoveryPlan with(List<PlannedStep> all) {
-        return with(strategy, all, revisions, refusal.filter(any -> all.isEmpty()));
-    }
-
-    private RecoveryPlan with(
-            Strategy other, List<PlannedStep> all, Revisions results, Optional<Halt> why) {
-        return new RecoveryPlan(
-                now, expected, other, all, results, isAbort, why, failedVolumes, fallback);
-    }
-
-    /** This plan of an expected state, after the steps that lead there from the observed one. */
-    RecoveryPlan after(List<Step> first, Observation observed) {
-        List<PlannedStep> all = new ArrayList<>(first.stream().map(PlannedStep::of).toList());
-        all.addAll(steps);
-        return with(strategy.after(first)).with(all).from(observed, failedVolumes, fallback);
-    }
-
-    /** This plan of the state after the repairs, with the steps from the observed one. */
-    RecoveryPlan after(VolumeRepairs repairs, List<PlannedStep> all) {
-        return with(all).from(repairs.now(), repairs.failed(), fallback);
+    public RecoveryPlan with(List<PlannedStep> listed) {
+        return new RecoveryPlan(kind, repairs, strategy, revisions, obstacle, fallback, listed);
     }
 
     RecoveryPlan withFallback(Optional<RecoveryPlan> other) {
-        return from(now, failedVolumes, other);
+        return new RecoveryPlan(kind, repairs, strategy, revisions, obstacle, other, steps);
     }
 
-    private RecoveryPlan from(
-            Observation observed, List<FailedVolume> failed, Optional<RecoveryPlan> other) {
-        return new RecoveryPlan(
-                observed, expected, strategy, steps, revisions, isAbort, refusal, failed, other);
+    public Observation now() {
+        return repairs.now();
+    }
+
+    /** The state for which the data was chosen. It differs while volumes must be repaired first. */
+    public Observation expected() {
+        return repairs.expected();
+    }
+
+    public List<FailedVolume> failedVolumes() {
+        return repairs.failed();
+    }
+
+    public boolean isAbort() {
+        return kind == Kind.ABORT;
+    }
+
+    public boolean isFirstPart() {
+        return kind == Kind.FIRST_PART;
+    }
+
+    /** Why the request cannot be carried out. */
+    public Optional<Halt> refusal() {
+        return obstacle.filter(_ -> !isFirstPart());
+    }
+
+    public Members members(String etcd) {
+        return new Members(etcd, expected());
+    }
+
+    /** The etcd clusters that get a quorum, by a switch or by the start of their members. */
+    public List<String> down() {
+        return expected().etcdNames().stream()
+                .filter(etcd ->
+                        obstacle.isEmpty()
+                                && (strategy.switches(etcd)
+                                        || members(etcd).areKnown()
+                                                && members(etcd).areToBeStarted()))
+                .toList();
+    }
+
+    /**
+     * Whether a volume, a node or a member needs a step. No member joins an etcd without a leader.
+     */
+    public boolean hasRepairs() {
+        boolean lacksMember =
+                expected().hasLeaders()
+                        && (!now().leaving().isEmpty()
+                                || expected().etcdNames().stream()
+                                        .map(this::members)
+                                        .anyMatch(each -> each.areKnown() && each.lackAnything()));
+        return lacksMember
+                || isFirstPart()
+                || !repairs.isEmpty()
+                || !down().isEmpty()
+                || strategy.hasRebuilds();
+    }
+
+    /** A recovery that was interrupted can have all its members and still lack its last steps. */
+    public boolean isDue() {
+        List<Node> able = now().silent().isEmpty() ? now().allNodes() : now().servingEverything();
+        boolean lacksApiServer = !now().hasAlarm() && !able.stream().allMatch(Node::runsApiServer);
+        return refusal().isEmpty()
+                && (isAbort() || hasRepairs() || now().record().isOpen() || lacksApiServer);
+    }
+
+    /** Any other failed volume waits until the API is back. */
+    public boolean comesBeforeQuorum(FailedVolume failed) {
+        return failed.isOnNodeToStop()
+                || isFirstPart() && !failed.wouldInterruptMain()
+                || !expected().serves(failed.etcd())
+                || !now().serves(failed.etcd())
+                || failed.isNeededBy(failed.etcd())
+                || strategy.switches(failed.etcd());
+    }
+
+    /** Whether snapshots become volumes, whose members start before their revision is bumped. */
+    public boolean restoresVolumes() {
+        return rebuilds().stream().anyMatch(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT);
+    }
+
+    /**
+     * Whether the quorum of this etcd cluster has the best data, and only lacks a higher revision.
+     */
+    public boolean onlyBumps(String etcd) {
+        return new Floor(etcd, strategy, expected()).onlyBumps();
+    }
+
+    /**
+     * Whether the volumes must remember that the operator has kept a new cluster. A switch does
+     * that too.
+     */
+    public boolean settlesOlderCopies() {
+        boolean isChosen =
+                strategy.switches(Reset.ETCD)
+                        || now().disks(Reset.ETCD).stream()
+                                .anyMatch(disk -> disk.hasChosen(disk.token()));
+        boolean isNamed =
+                copies().has(Reset.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
+                        || Reset.isConfirmed(now());
+        return isNamed && !isChosen && strategy.doubts().isEmpty();
+    }
+
+    /** Whether --to names a member whose data a reset has left. */
+    public boolean keepsDataOfReset() {
+        List<String> replaced = now().trashed(Reset.ETCD).stream().map(Trashed::token).toList();
+        return strategy.doubts().stream()
+                        .anyMatch(doubt -> doubt.code() == ProblemCode.CLUSTER_RESET)
+                && strategy.plans(
+                        Reset.ETCD,
+                        each ->
+                                each.isGoBack()
+                                        && each.origin() == Rebuild.Origin.MEMBER_FILES
+                                        && !replaced.contains(each.token()));
+    }
+
+    /**
+     * The members that are only known once their snapshots are read, and whose start could lose
+     * writes.
+     */
+    public List<String> unreadSurvivors(String etcd) {
+        List<String> unread =
+                strategy.selection(etcd).stream()
+                        .flatMap(found -> found.ranking().survivors().stream())
+                        .filter(copy ->
+                                !copy.isRead()
+                                        && now().mounted(etcd, copy.name()).isEmpty()
+                                        && expected()
+                                                .record()
+                                                .of(etcd)
+                                                .volumeRepair(copy.name())
+                                                .isEmpty())
+                        .map(DataCopy::name)
+                        .toList();
+        // Exactly a quorum elects the member with the longest log.
+        boolean mayLeaveOneOut =
+                expected()
+                                .disks(
+                                        etcd,
+                                        disk ->
+                                                !disk.is(
+                                                        MemberDisk.Kind.MISSING,
+                                                        MemberDisk.Kind.EMPTY))
+                                .size()
+                        > expected().etcd(etcd).quorum();
+        return unread.size() > 1
+                        && mayLeaveOneOut
+                        && !Observation.isExpendable(etcd)
+                        && now().whySnapshotsAreUnread().isEmpty()
+                ? unread
+                : List.of();
     }
 
     public List<RecoveryPoint> recoveryPoints() {
         return revisions.points;
-    }
-
-    public List<String> bumps() {
-        return revisions.bumps;
     }
 
     public CopyList copies() {
@@ -147,7 +253,7 @@ public record RecoveryPlan(
 
     /** The copies whose writes the result may lack, including those of earlier steps. */
     public Set<String> lostCopies(String etcd) {
-        Set<String> names = new TreeSet<>(now.record().of(etcd).givenUp());
+        Set<String> names = new TreeSet<>(now().record().of(etcd).givenUp());
         copies().only(List.of(etcd)).excluded().stream()
                 .filter(copy -> !copy.is(ListedCopy.Standing.PENDING))
                 .forEach(copy -> names.add(copy.name()));
@@ -156,13 +262,15 @@ public record RecoveryPlan(
 
     /** A damaged record is harmless next to an intact one, which has the confirmation. */
     public List<Problem> unknownRecords() {
-        return isAbort || now.record().confirmation().isGiven() ? List.of() : now.damagedRecords();
+        return isAbort() || now().record().confirmation().isGiven()
+                ? List.of()
+                : now().damagedRecords();
     }
 
     /** The copy with which --to would not wait for the pending ones of this etcd cluster. */
     public Optional<String> copyAtHand(String etcd) {
         Optional<String> serving =
-                now.disks(etcd).stream()
+                now().disks(etcd).stream()
                         .filter(disk -> disk.serves(etcd))
                         .map(MemberDisk::volumeId)
                         .findFirst();
@@ -177,24 +285,21 @@ public record RecoveryPlan(
 
     /** What the plan's new volumes inherit, including the empty ones. */
     public List<Problem> inheritedTags() {
-        List<Proposal> proposals = new ArrayList<>();
-        strategy.changes().forEach(change -> proposals.add(change.proposal()));
-        for (String etcd : strategy.onNodes()) {
-            proposals.addAll(volumesOf(etcd).proposals());
-        }
         return InheritedTags.of(
-                proposals.stream().flatMap(proposal -> proposal.restore().stream()).toList());
+                expected().etcdNames().stream()
+                        .filter(etcd -> hasWork() && members(etcd).areKnown())
+                        .flatMap(etcd -> volumesOf(etcd).proposals().stream())
+                        .flatMap(proposal -> proposal.restore().stream())
+                        .toList());
     }
 
     public RebuildVolumes volumesOf(String etcd) {
-        return new RebuildVolumes(etcd, strategy.rebuild(etcd), expected);
+        return new RebuildVolumes(etcd, strategy.rebuild(etcd), expected());
     }
 
-    /** The keys of the rebuilds and repairs. */
-    public List<String> keys() {
-        List<String> keys = new ArrayList<>(rebuilds().stream().map(Rebuild::key).toList());
-        failedVolumes.forEach(volume -> keys.add(volume.key()));
-        return keys;
+    /** Whether it replaces data or members, or repairs a failed volume. */
+    public boolean rebuildsOrRepairs() {
+        return strategy.hasRebuilds() || !failedVolumes().isEmpty();
     }
 
     public boolean hasWork() {
@@ -205,57 +310,13 @@ public record RecoveryPlan(
         return steps.stream().anyMatch(step -> step.action() == action);
     }
 
-    public boolean has(Action action, String etcd) {
-        return steps.stream().anyMatch(step -> step.is(action, etcd));
-    }
-
     /** Whether etcd needs no step, so that only the final checks and snapshots are left. */
     public boolean onlyCloses() {
-        return !isAbort && hasWork() && steps.get(0).action() == Action.START_SERVING;
-    }
-
-    /**
-     * Whether the next step leads to the API without touching data, so that an unconfirmed repair
-     * need not hold it up.
-     */
-    public boolean onlyLacksApi() {
-        boolean isHarmless =
-                hasWork()
-                        && Set.of(Action.RESUME_API, Action.AWAIT_LEADER)
-                                .contains(steps.get(0).action());
-        return isHarmless
-                && new Consent(this).unconfirmedCopy().isEmpty()
-                && rebuilds().stream()
-                        .allMatch(rebuild -> rebuild.origin() == Rebuild.Origin.QUORUM);
-    }
-
-    /**
-     * Whether members that start now could elect a leader without the best copy's writes. Raft
-     * prevents that only while no member has lost its data.
-     */
-    public boolean mayElectStaleData(String etcd) {
-        boolean hasDamagedMember =
-                now.disks(etcd).stream().anyMatch(disk -> disk.is(MemberDisk.Kind.DAMAGED));
-        boolean mayBeBehind =
-                strategy.selection(etcd)
-                        .map(Selection::maySurvivorsBeBehind)
-                        .orElse(!failedVolumes.isEmpty());
-        return !now.serves(etcd)
-                && (hasDamagedMember || mayBeBehind || has(Action.AWAIT_FAILED_SNAPSHOTS, etcd));
+        return hasWork() && steps.getFirst().action() == Action.START_SERVING;
     }
 
     public Downtime downtime() {
-        return new Forecast(this, steps).downtime();
-    }
-
-    /** What the operator accepts with this plan. Empty if it only says that the API is down. */
-    public Optional<Downtime> announcedDowntime() {
-        return Optional.of(downtime()).filter(downtime -> now.isApiUp() || downtime.stopsApi());
-    }
-
-    /** Whether its rebuilds can begin only in a later plan. */
-    public boolean isPreview() {
-        return expected != now;
+        return new Interruptions(this, now()).downtime();
     }
 
     public List<Rebuild> rebuilds() {
@@ -269,17 +330,19 @@ public record RecoveryPlan(
 
     public Causes causes() {
         boolean stopsOrWaits =
-                !keys().isEmpty()
-                        || !strategy.volumeSteps().isEmpty()
-                        || !now.emptyMembers().isEmpty()
-                        || !now.leaving().isEmpty()
-                        || has(Action.LAUNCH_NODES)
-                        || has(Action.PROVIDE_VOLUMES)
-                        || has(Action.AWAIT_LEADER)
-                        || has(Action.START_STOPPED)
-                        || has(Action.SWITCH_BACK)
-                        || refusal.isPresent() && now.record().isOpen();
-        return stopsOrWaits ? Causes.duringRecovery(now) : Causes.in(now);
+                rebuildsOrRepairs()
+                        || !repairs.isEmpty()
+                        || !now().leaving().isEmpty()
+                        || Stream.of(
+                                        Action.LAUNCH_NODES,
+                                        Action.PROVIDE_VOLUMES,
+                                        Action.AWAIT_LEADER,
+                                        Action.ADD_MEMBERS,
+                                        Action.START_STOPPED,
+                                        Action.SWITCH_BACK)
+                                .anyMatch(this::has)
+                        || obstacle.isPresent() && now().record().isOpen();
+        return stopsOrWaits ? Causes.duringRecovery(now()) : Causes.in(now());
     }
 
     /**
@@ -287,19 +350,19 @@ public record RecoveryPlan(
      * shows no loss.
      */
     public boolean isRepair() {
-        if (failedVolumes.stream().anyMatch(each -> !each.volume().isFree())) {
+        if (failedVolumes().stream().anyMatch(each -> !each.volume().isFree())) {
             return true;
         }
-        boolean areVolumesHealthy = now.etcds().stream().allMatch(e -> e.isAtHome(now.facts()));
+        boolean areVolumesHealthy = now().etcds().stream().allMatch(e -> e.isAtHome(now().facts()));
         boolean replacesMembers =
                 rebuilds().stream()
                         .anyMatch(r ->
                                 !r.isGoBack()
                                         && !r.discarded().isEmpty()
-                                        && !now.record().isOpen());
+                                        && !now().record().isOpen());
         if (!strategy.hasRebuilds()) {
-            boolean isWithinReach = now.hasLeaders() || has(Action.RENEW_KEYS);
-            return areVolumesHealthy && !isAbort && isWithinReach && !causes().isEmpty();
+            boolean isWithinReach = now().hasLeaders() || has(Action.RENEW_KEYS);
+            return areVolumesHealthy && !isAbort() && isWithinReach && !causes().isEmpty();
         }
         return areVolumesHealthy && (replacesMembers || causes().mayBeRepaired());
     }
@@ -318,11 +381,11 @@ public record RecoveryPlan(
 
     /** The S3 backup that is known to be ahead of the survivors. */
     public Optional<String> backupAhead() {
-        return now.etcdNames().stream()
+        return now().etcdNames().stream()
                 .filter(strategy.copies()::isBackupAhead)
                 .filter(strategy::comparesCopies)
                 .findFirst()
-                .flatMap(now::store)
+                .flatMap(now()::store)
                 .flatMap(store ->
                         store.without(name -> !strategy.copies().isAhead(name))
                                 .newest()
@@ -331,47 +394,41 @@ public record RecoveryPlan(
 
     /** With the launch time, a confirmation does not apply to the node's next boot. */
     List<String> stopKeys() {
-        return now.toStop().stream()
-                .map(n -> "stop " + n.id() + " " + n.instance().launchedAt())
+        return now().toStop().stream()
+                .map(node -> "stop " + node.id() + " " + node.instance().launchedAt())
                 .toList();
     }
 
     /**
-     * Covers the changes, the data loss and the risks, but not the steps that only save or read.
+     * Covers the changes, the data loss and the risks, but not the steps that only save, read or
+     * wait.
      */
     public String id() {
-        List<String> lines = new ArrayList<>(List.of(now.cluster()));
-        for (Step step : strategy.volumeSteps()) {
-            if (step instanceof NodeStep onNodes) {
-                lines.add(lines.size() + " " + onNodes.words() + onNodes.etcds());
-            } else if (step instanceof CommandStep.Change change) {
-                lines.add(lines.size() + " " + change.words());
-            }
-        }
-        strategy.restorePoints().forEach(point -> lines.add(point.etcd() + " " + point.loss()));
+        List<String> lines = new ArrayList<>(List.of(now().cluster()));
+        repairs.tags().forEach(change -> lines.add(change.proposal().words().toString()));
         rebuilds().forEach(rebuild -> lines.add(rebuild.key() + " " + rebuild.loss()));
-        failedVolumes.forEach(
-                each -> lines.add(each.key() + (each.mayRecover() ? " remount" : " retire")));
+        failedVolumes()
+                .forEach(each ->
+                        lines.add(each.id() + (each.mayRecover() ? " remount" : " retire")));
         lines.addAll(stopKeys());
         fallback.stream()
                 .flatMap(other -> other.rebuilds().stream())
                 .forEach(rebuild -> lines.add("or " + rebuild.key() + " " + rebuild.loss()));
         // Another fault can make the same steps stop the API, which the reviewed plan did not say.
-        // A switch always stops it, so that plan keeps its id when the API goes down.
-        if (steps.stream().noneMatch(step -> new Impact(step, this).isForSwitch())
-                && downtime().stopsApi()) {
+        // A switch of main always stops it, so that plan keeps its id when the API goes down.
+        if (!strategy.switches("main") && downtime().stopsApi()) {
             lines.add("stops the API");
         }
-        if (rebuilds().isEmpty()) {
-            lines.addAll(strategy.onNodes());
-        }
+        steps.stream()
+                .filter(step -> rebuilds().isEmpty() && step.action() == Action.ADD_MEMBERS)
+                .forEach(step -> lines.add(step.does()));
         namedCopies().givenUp().stream()
                 .flatMap(copy -> copy.key().stream())
                 .distinct()
                 .forEach(lines::add);
         unknownRecords().forEach(record -> lines.add(ListedCopy.keyOf(record)));
-        if (isAbort) {
-            lines.add("abort " + (now.record().isUnrecorded() ? "" : now.record().id()));
+        if (isAbort()) {
+            lines.add("abort " + (now().record().isUnrecorded() ? "" : now().record().id()));
         }
         return Plan.fingerprint(lines);
     }

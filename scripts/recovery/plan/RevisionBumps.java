@@ -23,47 +23,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decides which revisions must be bumped, and whether the nodes can do it.
- *
- * <p>The new revision is the time in microseconds since 1970, which exceeds any earlier bump.
- * Clients can write during the copy, so the followers stop first, and the stopped databases are
- * checked before the switch.
- */
+/** Decides whether a revision goes back, and whether a switch bumps it. */
 public record RevisionBumps(Observation now, Strategy strategy, Readings readings) {
     RecoveryPlan.Revisions all() {
-        return new RecoveryPlan.Revisions(recoveryPoints(), due(), warnings());
+        return new RecoveryPlan.Revisions(recoveryPoints(), warnings());
     }
 
-    /** The etcd clusters that need steps for it. A restore of a backup includes the bump. */
-    List<String> due() {
-        List<String> due = new ArrayList<>();
-        for (String etcd : now.etcdNames()) {
-            boolean isInDoubt = record(etcd).backupLead() == BackupLead.UNKNOWN;
-            boolean goesBack =
-                    record(etcd).bump() == Bump.OWED
-                            || strategy.copies().isBackupAhead(etcd)
-                            || point(etcd)
-                                    .filter(p -> p.revisionGoesBack() || isInDoubt)
-                                    .filter(p -> !keepsApiUp(p))
-                                    .isPresent();
-            boolean isIncluded = strategy.plans(etcd, r -> r.isBump() || r.replacesDatabase());
-            if (goesBack && !isIncluded && !isBumped(etcd) && mayBump(etcd)) {
-                due.add(etcd);
-            }
+    /** Whether members have older data than clients have seen, and no switch has followed. */
+    static boolean isOwed(String etcd, Observation now) {
+        EtcdRecord record = now.record().of(etcd);
+        if (record.hasNewIds() || record.bump() == Bump.DONE || record.bump() == Bump.SKIPPED) {
+            return false;
         }
-        return due;
+        boolean isInDoubt = record.backupLead() == BackupLead.UNKNOWN;
+        return record.bump() == Bump.OWED
+                || soFar(etcd, now)
+                        .filter(point -> point.revisionGoesBack() || isInDoubt)
+                        .filter(point -> !isInUse(point, now))
+                        .isPresent();
     }
 
     /**
-     * An API that is in use is not stopped only because a survivor may have been behind: not for
-     * events, and not if an earlier release has started it.
+     * An API that an earlier release has started is not stopped only because a survivor may have
+     * been behind.
      */
-    private boolean keepsApiUp(RecoveryPoint point) {
-        boolean isExempt =
-                Observation.isExpendable(point.etcd())
-                        || record(point.etcd()).currency() == Currency.NOT_CHECKED;
-        return isExempt
+    private static boolean isInUse(RecoveryPoint point, Observation now) {
+        return now.record().of(point.etcd()).currency() == Currency.NOT_CHECKED
                 && point.loss() == DataLoss.NONE_IF_SURVIVOR_CURRENT
                 && now.serves("main")
                 && !now.isApiHeld();
@@ -98,52 +83,49 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 && now.record().of(etcd).volumeRepair(copy.name()).isEmpty();
     }
 
-    private boolean isCurrent(Rebuild rebuild) {
-        EtcdRecord record = record(rebuild.etcd());
-        Optional<String> latest =
-                record.begun()
-                        .filter(each -> !each.keepsData())
-                        .or(record::rebuilt)
-                        .map(Rebuild::key);
-        return hasAllWrites(rebuild.etcd(), strategy, now)
-                || record.currency() == Currency.CURRENT
-                        && latest.equals(Optional.of(rebuild.key()));
-    }
-
     private EtcdRecord record(String etcd) {
         return now.record().of(etcd);
     }
 
     /** The result of the restores so far, unless one that is planned replaces it. */
     private Optional<RecoveryPoint> point(String etcd) {
-        Optional<RecoveryPoint> rebuilt =
-                strategy.rebuild(etcd)
-                        .filter(rebuild -> !rebuild.keepsData())
-                        .or(record(etcd)::rebuilt)
-                        .filter(rebuild -> !isFromRestoredVolume(rebuild))
-                        .flatMap(rebuild ->
-                                rebuild.point(now.cluster())
-                                        .map(p -> isCurrent(rebuild) ? p.current() : p));
-        Optional<RecoveryPoint> soFar =
-                rebuilt.or(() -> record(etcd).restored().map(restore -> resultOf(restore, etcd)));
-        return strategy.restorePoints().stream()
-                .filter(planned -> planned.etcd().equals(etcd))
-                .filter(planned -> planned.loss() != DataLoss.NONE || soFar.isEmpty())
-                .findFirst()
-                .or(() -> soFar);
+        return strategy.rebuild(etcd)
+                .filter(rebuild -> !isFromRestoredVolume(rebuild, now))
+                .flatMap(rebuild -> {
+                    boolean isBegun =
+                            record(etcd)
+                                    .begun()
+                                    .map(Rebuild::key)
+                                    .equals(Optional.of(rebuild.key()));
+                    boolean isCurrent =
+                            hasAllWrites(etcd, strategy, now)
+                                    || isBegun && record(etcd).currency() == Currency.CURRENT;
+                    return rebuild.point(now.cluster())
+                            .map(point -> isCurrent ? point.current() : point);
+                })
+                .or(() -> soFar(etcd, now));
+    }
+
+    private static Optional<RecoveryPoint> soFar(String etcd, Observation now) {
+        EtcdRecord record = now.record().of(etcd);
+        return record.rebuilt()
+                .filter(rebuild -> !isFromRestoredVolume(rebuild, now))
+                .flatMap(rebuild -> rebuild.point(now.cluster()))
+                .map(point -> record.currency() == Currency.CURRENT ? point.current() : point)
+                .or(() -> record.restored().map(restore -> resultOf(restore, etcd, now)));
     }
 
     /** Its recovery point is the snapshot, which the member's files do not show. */
-    private boolean isFromRestoredVolume(Rebuild rebuild) {
+    private static boolean isFromRestoredVolume(Rebuild rebuild, Observation now) {
         return rebuild.origin() == Rebuild.Origin.MEMBER_FILES
                 && !rebuild.isFromTrashcan()
                 && rebuild.loss() == DataLoss.ALL_SINCE_SNAPSHOT
-                && record(rebuild.etcd()).restored().isPresent();
+                && now.record().of(rebuild.etcd()).restored().isPresent();
     }
 
     /** A revision that is lower now than it was before outranks the prediction. */
-    private RecoveryPoint resultOf(RestorePoint restore, String etcd) {
-        long before = record(etcd).revisionBefore().orElse(0L);
+    private static RecoveryPoint resultOf(RestorePoint restore, String etcd, Observation now) {
+        long before = now.record().of(etcd).revisionBefore().orElse(0L);
         boolean isLower = now.revision(etcd).orElse(before) < before;
         boolean isWorse = isLower && restore.loss().compareTo(DataLoss.POSSIBLE) < 0;
         // The records of releases up to 0.7.1 assume that any survivor was current.
@@ -166,15 +148,6 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 Optional.empty());
     }
 
-    private boolean isBumped(String etcd) {
-        boolean goesBackAgain = strategy.restoresQuorum(etcd) || strategy.replacesData(etcd);
-        return record(etcd).bump() == Bump.DONE && !goesBackAgain;
-    }
-
-    private boolean mayBump(String etcd) {
-        return record(etcd).bump() != Bump.SKIPPED && support(etcd).mayBump();
-    }
-
     /** The programs cannot be seen while etcd is stopped for a switch. */
     private RestoreSupport support(String etcd) {
         return record(etcd).staged().filter(StagedData::bumps).isPresent()
@@ -193,10 +166,9 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
     /** Whether the revision has been bumped, or certainly will be. */
     private boolean isCovered(RecoveryPoint point) {
         String etcd = point.etcd();
-        boolean isIncluded = strategy.plans(etcd, Rebuild::replacesDatabase);
-        boolean isPlanned =
-                !now.record().hasEnded() && mayBump(etcd) && (isIncluded || !keepsApiUp(point));
-        return isBumped(etcd) || isPlanned && support(etcd) == RestoreSupport.BUMP;
+        return strategy.switches(etcd)
+                ? support(etcd) == RestoreSupport.BUMP
+                : record(etcd).bump() == Bump.DONE;
     }
 
     /** What the plan says about each revision that may go back. */
@@ -207,11 +179,11 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                 continue;
             }
             String why = "The nodes cannot bump it. That needs etcdctl 3.5.10 or etcdutl.";
-            if (mayBump(point.etcd())) {
+            if (support(point.etcd()).mayBump()) {
                 why =
-                        keepsApiUp(point)
-                                ? "A bump would stop the API."
-                                : "It is not known yet whether the nodes can bump it.";
+                        strategy.switches(point.etcd())
+                                ? "It is not known yet whether the nodes can bump it."
+                                : "It is not bumped.";
             }
             String goes = point.survivors().isEmpty() ? " goes back. " : " may go back. ";
             warnings.add(
@@ -221,6 +193,21 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
                             "The revision of " + point.etcd() + goes + why,
                             "Without a bump, restart the API servers, controllers and kubelets"
                                     + " afterwards. See runbooks/after-a-restore.md, Procedure"));
+        }
+        for (String etcd : now.etcdNames()) {
+            boolean isOwed =
+                    record(etcd).bump() == Bump.OWED && isOwed(etcd, now)
+                            || strategy.copies().isBackupAhead(etcd);
+            if (isOwed && !strategy.switches(etcd) && point(etcd).isEmpty()) {
+                warnings.add(
+                        Problem.warning(
+                                ProblemCode.REVISION,
+                                etcd,
+                                "The revision of "
+                                        + etcd
+                                        + " may have gone back, and is not bumped.",
+                                ProblemCode.REVISION.remedy()));
+            }
         }
         return warnings;
     }

@@ -25,13 +25,6 @@ public record Selection(Ranking ranking, Optional<DataCopy> used, Optional<Insta
         this(ranking, used, Optional.empty());
     }
 
-    /** Whether a copy was read that no survivor is known to include. */
-    boolean maySurvivorsBeBehind() {
-        return ranking.copies().stream()
-                .filter(copy -> copy.isRead() && ranking.isCurrent(copy))
-                .anyMatch(copy -> !ranking.isInSurvivor(copy));
-    }
-
     /** Why the survivors are not used. */
     Optional<Problem> note() {
         if (used.isEmpty() || used.get().isOfMember() || ranking.survivors().isEmpty()) {

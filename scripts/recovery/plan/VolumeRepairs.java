@@ -1,218 +1,168 @@
 package scripts.recovery.plan;
 
+import account.Volume;
+
+import cluster.EtcdCluster;
+import cluster.Facts;
+
+import restore.Proposal;
+
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
-import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Retag;
 
 import tags.ProblemCode;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
- * The steps for failed volumes, which come before all others. Each is saved, remounted once if that
- * can help, and otherwise retired. The rest of the plan is that of the expected state, in which a
- * retired volume is as good as deleted.
+ * The volumes that have failed or have wrong tags. The data is chosen for the state after their
+ * repair, so that one confirmation covers both.
+ *
+ * @param failed in the order of their repair
+ * @param remounted the state once each of those is remounted, or else retired
+ * @param expected the same once the tags are right too
  */
-record VolumeRepairs(List<FailedVolume> failed, Observation now, History history) {
-    static VolumeRepairs of(Observation now, History history) {
+public record VolumeRepairs(
+        Observation now,
+        List<FailedVolume> failed,
+        Observation remounted,
+        List<TagChange> tags,
+        Observation expected) {
+    private static final int MOST_TAG_CHANGES = 10;
+
+    /** Another snapshot would show no more than one of this age. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
+    static VolumeRepairs none(Observation now) {
+        return new VolumeRepairs(now, List.of(), now, List.of(), now);
+    }
+
+    static VolumeRepairs of(Observation now) {
         List<FailedVolume> failed = new ArrayList<>(FailedVolume.in(now));
-        // Each repair that succeeds gives the next one a member more to spare.
+        // A new node could attach a volume that no running node holds. After those, each repair
+        // that succeeds gives the next one a member more to spare.
         failed.sort(
-                Comparator.comparing((FailedVolume each) -> history.stuck().contains(each.id()))
+                Comparator.comparing(
+                                (FailedVolume each) -> each.node().isPresent() || each.mayRecover())
                         .thenComparing(each -> !each.etcd().equals("main"))
                         .thenComparing(FailedVolume::commits)
                         .thenComparing(each -> !each.mayRecover()));
-        return new VolumeRepairs(
-                history.has(Action.START_SERVING) ? List.of() : failed, now, history);
-    }
-
-    VolumeRepairs only(Predicate<FailedVolume> wanted) {
-        return new VolumeRepairs(failed.stream().filter(wanted).toList(), now, history);
-    }
-
-    Observation expected() {
-        Observation expected = now;
+        Observation remounted = now;
         for (FailedVolume each : failed) {
-            expected = expected.afterRepairing(each.id());
+            remounted = remounted.afterRepairing(each.id());
         }
-        return expected;
-    }
-
-    /** These steps, followed by those of the expected state. */
-    List<PlannedStep> before(List<PlannedStep> rest) {
-        // The first step saves all volumes.
-        List<PlannedStep> later =
-                rest.stream()
-                        .filter(step -> step.action() != Action.STOP_NODES)
-                        .filter(step -> step.action() != Action.SAVE_VOLUMES)
-                        .toList();
-        return inOrder(retrying(), saving(), stopping(), repairing(), later);
-    }
-
-    /**
-     * The steps that give up no data, for a plan that cannot go further yet. A volume is retired
-     * only around the stop of a node, which would otherwise mount it again and need another stop.
-     */
-    List<PlannedStep> harmless() {
-        if (!now.toStop().isEmpty()) {
-            return inOrder(
-                    unlessBlocked(retrying()),
-                    saving(),
-                    stopping(),
-                    unlessBlocked(repairing()),
-                    launching());
+        List<TagChange> tags = new ArrayList<>();
+        Observation expected = remounted;
+        Optional<TagChange> next = TagChange.next(expected);
+        while (next.isPresent() && tags.size() < MOST_TAG_CHANGES) {
+            tags.add(next.get());
+            expected = expected.expecting(next.get().proposal().after(now.time()));
+            next = TagChange.next(expected);
         }
-        if (history.has(Action.STOP_NODES)) {
-            return inOrder(unlessBlocked(inOrder(savingOnce(), repairing())), launching());
+        return new VolumeRepairs(now, failed, remounted, tags, expected);
+    }
+
+    boolean isEmpty() {
+        return failed.isEmpty()
+                && tags.isEmpty()
+                && retagged().isEmpty()
+                && now.toStop().isEmpty()
+                && now.etcdNames().stream().allMatch(etcd -> unread(etcd).isEmpty());
+    }
+
+    boolean mayRetireVolumeOf(String etcd) {
+        return tags.stream()
+                .anyMatch(change ->
+                        change.etcd().equals(etcd)
+                                && change.proposal().kind() != Proposal.Kind.FIX_TAGS);
+    }
+
+    /** The members that run under the name which their volume had before. */
+    public List<Retag> retagged() {
+        return now.record().retags().stream().filter(retag -> retag.isUnread(now)).toList();
+    }
+
+    /** The volumes whose snapshots may show which of them the members need. */
+    public List<String> unread(String etcd) {
+        Facts facts = now.facts();
+        if (new Members(etcd, expected).question().isEmpty()
+                || !now.whySnapshotsAreUnread().isEmpty()) {
+            return List.of();
         }
-        return unlessBlocked(inOrder(retrying(), savingOnce(), remounting()));
-    }
-
-    private List<PlannedStep> unlessBlocked(List<PlannedStep> steps) {
-        return obstacle().isPresent() ? List.of() : steps;
-    }
-
-    @SafeVarargs
-    private static List<PlannedStep> inOrder(List<PlannedStep>... parts) {
-        List<PlannedStep> steps = new ArrayList<>();
-        for (List<PlannedStep> part : parts) {
-            steps.addAll(part);
-        }
-        return steps;
-    }
-
-    /**
-     * etcd-manager runs fsck at the next mount, and formats a volume that it does not recognise.
-     */
-    private List<PlannedStep> saving() {
-        List<FailedVolume> targets = failed.stream().filter(this::needsSnapshot).toList();
-        String volumes = targets.size() == 1 ? "volume" : "volumes";
-        String does = "snapshot the failed " + volumes + " of %s, and all others";
-        return targets.isEmpty() ? List.of() : List.of(Action.SAVE_FAILED.onFailed(targets, does));
-    }
-
-    /** Saving alone is worth a plan only once. After that, the operator must see the obstacle. */
-    private List<PlannedStep> savingOnce() {
-        return failed.stream().allMatch(each -> each.isRecorded() && !each.mayRecover())
-                ? List.of()
-                : saving();
-    }
-
-    /**
-     * Whether the volume may have writes that no snapshot has. A step can let its member write
-     * again, so this goes through the run's steps in their order.
-     */
-    private boolean needsSnapshot(FailedVolume volume) {
-        boolean isSaved = volume.isUnchangedSinceSnapshot();
-        for (PlannedStep step : history.steps()) {
-            if (step.volumes().contains(volume.id()) || step.action() == Action.STOP_NODES) {
-                isSaved = isSavedAfter(step.action(), volume, isSaved);
-            }
-        }
-        return !isSaved;
-    }
-
-    private static boolean isSavedAfter(Action step, FailedVolume volume, boolean wasSaved) {
-        // A remount or a retirement begins only after the snapshot.
-        if (step == Action.SAVE_FAILED || volume.repair().isUnderWay()) {
-            return true;
-        }
-        boolean hasChangedNothing = step == Action.REMOUNT_FAILED && volume.isUnchangedByRemount();
-        return wasSaved && hasChangedNothing;
-    }
-
-    /** EBS may have recovered since an earlier run has decided to retire a volume. */
-    private List<PlannedStep> retrying() {
-        return failed.stream()
-                .filter(each -> each.mayWorkAgain() && !wasTried(each))
-                .map(each ->
-                        Action.REMOUNT_FAILED.onFailed(
-                                List.of(each), "check whether the volume of %s works again"))
+        return expected.etcd(etcd).claimsNotRetired().stream()
+                .map(EtcdCluster.Claim::volume)
+                .filter(Volume::isReadable)
+                .map(Volume::id)
+                .filter(id ->
+                        now.record().startedSets().isEmpty()
+                                ? facts.snapshotsOf(id).stream()
+                                        .noneMatch(each ->
+                                                each.isCompleted()
+                                                        && each.startAt()
+                                                                .plus(RECENT)
+                                                                .isAfter(now.time()))
+                                : !now.pendingSnapshotsOf(List.of(id)).isEmpty())
                 .toList();
     }
 
-    private boolean wasTried(FailedVolume volume) {
-        return history.stuck().contains(volume.id())
-                || history.has(Action.STOP_NODES)
-                || history.steps().stream().anyMatch(step -> step.volumes().contains(volume.id()));
-    }
-
-    /** One step for each volume. The stop of its node remounts a volume too. */
-    private List<PlannedStep> repairing() {
-        List<PlannedStep> steps = new ArrayList<>();
-        for (FailedVolume each : failed) {
-            if (!each.mayRecover()) {
-                String does = "detach and retire the failed volume of %s";
-                steps.add(
-                        mustBeRetiredFirst(each) ? 0 : steps.size(),
-                        Action.RETIRE_FAILED.onFailed(List.of(each), does));
-            } else if (!each.isOnNodeToStop()) {
-                steps.add(
-                        Action.REMOUNT_FAILED.onFailed(List.of(each), "remount the volume of %s"));
-            }
+    /** Whether a remount or a snapshot may still yield the data, or the answer, that is missing. */
+    boolean mayShowMore(boolean awaitsCopy) {
+        if (!now.toStop().isEmpty()) {
+            return true;
         }
-        return steps;
+        boolean isUntried =
+                failed.stream()
+                        .filter(each -> !each.wouldInterruptMain())
+                        .anyMatch(each ->
+                                !each.isRecorded() || each.mayRecover() || each.mayWorkAgain());
+        return obstacle().isEmpty()
+                && (awaitsCopy
+                        || isUntried
+                        || now.etcdNames().stream().anyMatch(etcd -> !unread(etcd).isEmpty()));
     }
 
-    /** A new node could attach a volume that no running node holds. */
-    private boolean mustBeRetiredFirst(FailedVolume volume) {
-        return volume.node().isEmpty() && !history.stuck().contains(volume.id());
-    }
-
-    private List<PlannedStep> remounting() {
-        return repairing().stream().filter(step -> step.action() == Action.REMOUNT_FAILED).toList();
-    }
-
-    private List<PlannedStep> stopping() {
-        return PlannedStep.stopping(now).stream().toList();
-    }
-
-    private List<PlannedStep> launching() {
-        PlannedStep launch = PlannedStep.launching(now.etcdNames(), now);
-        return launch.zones().isEmpty() ? List.of() : List.of(launch);
-    }
-
-    /** Why the members cannot be stopped as they are. */
-    Optional<Halt> obstacle() {
-        return failed.stream().flatMap(each -> obstacleOf(each).stream()).findFirst();
-    }
-
-    private Optional<Halt> obstacleOf(FailedVolume volume) {
+    private Optional<Halt> ofLastMember(FailedVolume volume) {
         boolean mayGetSpare =
                 failed.stream()
                         .anyMatch(each ->
                                 each.etcd().equals(volume.etcd())
                                         && each.mayRecover()
                                         && !each.commits());
-        if (!mayGetSpare
-                && volume.commits()
-                && !volume.mayRecover()
-                && now.commits(volume.etcd())
-                        .needs(volume.volume().attachedTo().stream().toList())) {
-            return Optional.of(
-                    new Halt(
-                            ProblemCode.QUORUM_ANSWERS,
-                            "The quorum of %s still serves from %s, which cannot be mounted again."
-                                    .formatted(volume.etcd(), volume.id())));
-        }
-        Optional<Node> node = volume.blockedNode();
-        if (node.isEmpty()) {
+        if (mayGetSpare || !volume.isNeededBy(volume.etcd()) || volume.mayRecover()) {
             return Optional.empty();
         }
-        String why =
-                node.get().machine().shows(Machine::hasFailedRoot)
-                        ? "The root volume has failed too"
-                        : volume.id() + " hangs";
         return Optional.of(
                 new Halt(
-                        ProblemCode.VOLUME_UNUSABLE,
-                        "%s, so etcd on %s cannot be killed. EC2 must stop the node."
-                                .formatted(why, node.get().id())));
+                        ProblemCode.QUORUM_ANSWERS,
+                        "The quorum of %s still serves from %s, which cannot be mounted again."
+                                .formatted(volume.etcd(), volume.id())));
+    }
+
+    Optional<Halt> obstacle() {
+        return failed.stream().flatMap(each -> obstacleOf(each).stream()).findFirst();
+    }
+
+    /** Why its member cannot be stopped as it is. */
+    public Optional<Halt> obstacleOf(FailedVolume volume) {
+        return ofLastMember(volume)
+                .or(() ->
+                        volume.blockedNode()
+                                .map(node -> {
+                                    String why =
+                                            node.machine().shows(Machine::hasFailedRoot)
+                                                    ? "The root volume has failed too"
+                                                    : volume.id() + " hangs";
+                                    return new Halt(
+                                            ProblemCode.VOLUME_UNUSABLE,
+                                            "%s, so etcd on %s cannot be killed. EC2 must stop the node."
+                                                    .formatted(why, node.id()));
+                                }));
     }
 }

@@ -5,9 +5,6 @@ import cluster.EtcdCluster;
 import report.Problem;
 
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Forecast;
-import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
@@ -66,15 +63,23 @@ final class Closing {
         }
     }
 
-    /** The members that are still missing are not waited for. */
-    void resumeApi() throws Halt {
+    /**
+     * The members that are still missing are not waited for.
+     *
+     * @param compared the etcd clusters whose members were just compared
+     */
+    void resumeApi(List<String> compared) throws Halt {
         Observation now = seen.now();
         List<String> working = new ArrayList<>(now.nodeIds());
         for (EtcdCluster etcd : now.etcds()) {
             List<String> members = now.voters(etcd.etcd());
             List<String> serving = members.stream().filter(now.serving(etcd)::contains).toList();
             members = serving.size() >= now.commits(etcd.etcd()).votesNeeded() ? serving : members;
-            if (now.dispute(etcd.etcd()).isEmpty()) {
+            boolean isCompared =
+                    compared.contains(etcd.etcd())
+                            && members.equals(serving)
+                            && !now.lacksComparison(etcd.etcd());
+            if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
                 members = waits.awaitQuorum(etcd.etcd(), members);
             }
             working.retainAll(members);
@@ -88,15 +93,14 @@ final class Closing {
 
     void startServing() throws Halt {
         Observation now = seen.now();
-        List<String> compared = seen.history().justCompared(now.nodeIds());
+
         List<String> working = new ArrayList<>(apiServers());
         for (EtcdCluster etcd : now.etcds()) {
             List<String> members = now.voters(etcd.etcd());
             if (members.size() < now.commits(etcd.etcd()).votesNeeded()) {
                 throw new Halt(ProblemCode.ETCD_SILENT, now.silence());
             }
-            boolean isCompared = compared.contains(etcd.etcd()) && !now.silent().contains(etcd);
-            if (!isCompared && now.dispute(etcd.etcd()).isEmpty()) {
+            if (now.dispute(etcd.etcd()).isEmpty()) {
                 members = waits.awaitAll(etcd.etcd(), members);
             }
             List<String> out = new ArrayList<>(now.nodeIds());
@@ -104,9 +108,7 @@ final class Closing {
             working.removeAll(out);
             seen.record().of(etcd.etcd()).stopped(false);
         }
-        if (compared.isEmpty() || !now.runsAllApiServers()) {
-            startApiServers(working);
-        }
+        startApiServers(working);
         seen.record().stoppedApi(false);
         waits.onNodes().awaitApiServers(working);
         announceApi();
@@ -128,29 +130,20 @@ final class Closing {
     }
 
     /** API servers that kept running accept writes as soon as the alarm is gone. */
-    void announceIfDisarmed() {
-        boolean isDisarmed =
-                seen.history().has(Action.DISARM) || seen.history().has(Action.DISARM_CORRUPT);
-        if (isDisarmed
-                && seen.now().isApiUp()
-                && seen.now().acceptsWrites()
-                && !seen.plan().downtime().stopsApi()) {
-            announceApi(seen.plan().steps());
+    void announceIfWritable() {
+        if (seen.now().isApiUp() && seen.now().acceptsWrites()) {
+            announceApi();
         }
     }
 
     private void announceApi() {
-        announceApi(seen.plan().steps().stream().skip(1).toList());
-    }
-
-    private void announceApi(List<PlannedStep> left) {
         if (isAnnounced || seen.now().commits("main").hasAlarm()) {
             return;
         }
         isAnnounced = true;
         progress.announce("Ready", "The Kubernetes API is back.");
-        if (!left.isEmpty() && !new Forecast(seen.plan(), left).downtime().stopsApi()) {
-            left.forEach(step -> progress.detail("Still to do: " + step.does()));
+        if (!seen.plan().downtime().stopsApi()) {
+            progress.left().forEach(step -> progress.detail("Still to do: " + step.does()));
             progress.detail(
                     "Ctrl-C is safe, and the API stays up. recover --yes finishes the rest.");
         }

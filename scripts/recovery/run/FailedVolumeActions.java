@@ -1,16 +1,20 @@
 package scripts.recovery.run;
 
+import account.Snapshot;
+
 import cluster.VolumeHealth;
 
+import image.Inspected;
+
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.PlannedStep;
-import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.plan.Consent;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.UnusableCopy;
 import scripts.recovery.state.VolumeRepair;
 import scripts.recovery.state.VolumeRepair.Stage;
 import scripts.recovery.state.VolumeUsers;
@@ -20,7 +24,6 @@ import tags.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Saves, remounts and retires failed volumes. Each method can be repeated. */
 record FailedVolumeActions(
@@ -29,22 +32,52 @@ record FailedVolumeActions(
     private static final Duration LONGEST_START = Duration.ofSeconds(90);
     private static final Duration LONGEST_MOUNT = Duration.ofMinutes(3);
 
-    /** A snapshot that fails does not stop the recovery, because the volume itself is kept. */
-    void save(PlannedStep step) throws Halt {
-        RecoveryPlan plan = seen.plan();
-        Optional<String> set = snapshot(targets(step));
-
-        for (FailedVolume failed : targets(step)) {
+    /**
+     * Returns whether the snapshots have started. The recovery goes on without, because the volumes
+     * are kept.
+     */
+    boolean save(List<FailedVolume> targets) throws Halt {
+        Optional<String> set = snapshot(targets);
+        for (FailedVolume failed : targets) {
             if (failed.commits()) {
                 copyDatabase(failed);
             }
         }
-        if (set.isPresent()) {
-            Stream.concat(Stream.of(plan), plan.fallback().stream())
-                    .flatMap(each -> each.rebuilds().stream())
-                    .forEach(rebuild -> seen.record().copied(rebuild.key()));
-        }
         journal.save();
+        return set.isPresent();
+    }
+
+    /**
+     * Throws if the operator expects the quorum that needs this volume to stay up. A volume that
+     * still serves the only copy may never mount again, so it must also be restorable from its
+     * snapshot.
+     */
+    void checkBeforeStop(FailedVolume failed) throws Halt {
+        Optional<Halt> objection = new Consent(seen.plan()).objectionTo(failed);
+        if (objection.isPresent()) {
+            throw objection.get();
+        }
+        if (failed.commits() && failed.needsSnapshotFirst() && !isRestorable(failed)) {
+            throw new Halt(
+                    ProblemCode.QUORUM_ANSWERS,
+                    "%s still serves from %s, which has no readable new snapshot. It was not stopped."
+                            .formatted(failed.name(), failed.id()));
+        }
+    }
+
+    private boolean isRestorable(FailedVolume failed) throws Halt {
+        Optional<Snapshot> snapshot = failed.savedIn();
+        Optional<Inspected> read =
+                snapshot.isEmpty() ? Optional.empty() : seen.readings().snapshot(snapshot.get());
+        if (read.isEmpty() || !read.get().data().canStart()) {
+            return false;
+        }
+        try {
+            seen.readings().member(read.get());
+            return true;
+        } catch (UnusableCopy damaged) {
+            return false;
+        }
     }
 
     /** Returns the name of the snapshot set, if it has started. */
@@ -66,8 +99,7 @@ record FailedVolumeActions(
     }
 
     /** etcd-manager runs fsck when it mounts a volume that is not mounted yet. */
-    void remount(PlannedStep step) throws Halt {
-        FailedVolume failed = targets(step).get(0);
+    void remount(FailedVolume failed) throws Halt {
         withMemberStopped(failed, Stage.REMOUNTING, () -> {});
         record(failed, failed.repair().in(Stage.REMOUNTED));
         seen.forgetFileChecks(failed.id());
@@ -119,8 +151,7 @@ record FailedVolumeActions(
         return false;
     }
 
-    void retire(PlannedStep step) throws Halt {
-        FailedVolume failed = targets(step).get(0);
+    void retire(FailedVolume failed) throws Halt {
         withMemberStopped(
                 failed,
                 Stage.RETIRING,
@@ -134,9 +165,7 @@ record FailedVolumeActions(
     }
 
     /** The stop of their nodes ends the evidence, so the record must know what follows it. */
-    void aroundStop(Progress.Work stop) throws Halt {
-        List<FailedVolume> affected =
-                seen.plan().failedVolumes().stream().filter(FailedVolume::isOnNodeToStop).toList();
+    void aroundStop(List<FailedVolume> affected, Progress.Work stop) throws Halt {
         List<FailedVolume> remounted = affected.stream().filter(FailedVolume::mayRecover).toList();
         affected.stream()
                 .filter(failed -> !remounted.contains(failed))
@@ -208,12 +237,6 @@ record FailedVolumeActions(
             }
         }
         throw new Halt(ProblemCode.VOLUME_UNUSABLE, failure);
-    }
-
-    private List<FailedVolume> targets(PlannedStep step) {
-        return seen.plan().failedVolumes().stream()
-                .filter(each -> step.volumes().contains(each.id()))
-                .toList();
     }
 
     private void record(FailedVolume failed, VolumeRepair repair) {

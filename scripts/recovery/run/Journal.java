@@ -77,7 +77,6 @@ final class Journal {
             seen.record().become(before);
             throw unsaved;
         }
-        seen.replan();
     }
 
     /** A node that was launched, and a volume that was mounted, need a copy too. */

@@ -92,18 +92,6 @@ record LateWrites(Watch seen, Rebuild rebuild) {
                 .orElse(salvage.isWhole());
     }
 
-    /**
-     * A member that is its own quorum acknowledges writes until it stops, and saves its database
-     * only every 100 ms. Throws if its WAL has a write after this index.
-     */
-    void checkNoneAfter(MemberDisk member, long index) throws Halt {
-        if (walOf(member).filter(wal -> hasNoWriteAfter(wal, index)).isEmpty()) {
-            throw new Halt(
-                    ProblemCode.STEP_FAILED,
-                    "A client may have written to " + rebuild.etcd() + " after it was copied.");
-        }
-    }
-
     private Optional<Log> walOf(MemberDisk disk) throws Halt {
         return seen.readings().rereadWal(rebuild.etcd(), disk);
     }

@@ -1,7 +1,8 @@
 package scripts.recovery.run;
 
+import account.Instance;
+
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.Action;
 import scripts.recovery.state.FailedLaunch;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Waits for Auto Scaling, and records the availability zones in which a launch takes too long. */
 record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress progress) {
@@ -50,7 +52,7 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
                 LONGEST_TERMINATION,
                 BETWEEN_LOOKS,
                 this::refreshOnceBooted,
-                () -> !seen.plan().has(Action.AWAIT_TERMINATION))) {
+                () -> seen.now().leaving().stream().allMatch(Instance::isOff))) {
             throw new Halt(
                     ProblemCode.STEP_FAILED,
                     "Auto Scaling has not terminated the node within 10 minutes. To stop it now, add --stop-node INSTANCE.");
@@ -58,9 +60,13 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
     }
 
     /**
-     * Ends as soon as the plan needs no other node. Throws if it needs one that was not launched.
+     * Ends as soon as no other node is needed. Throws if one is needed that was not launched.
+     *
+     * @param needed the zones that still need one
      */
-    void launch(List<String> zones) throws Halt {
+    void launch(List<String> zones, Supplier<List<String>> needed) throws Halt {
+        Supplier<List<String>> awaited =
+                () -> needed.get().stream().filter(zones::contains).toList();
         Map<String, String> refusals = new HashMap<>();
         for (String zone : zones) {
             nodes.requestNode(zone).ifPresent(why -> refusals.put(zone, why));
@@ -71,11 +77,11 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
         for (Duration waited = REPORTED_AFTER;
                 waited.compareTo(LONGEST) <= 0;
                 waited = waited.plus(REPORTED_AFTER)) {
-            if (awaitNodes(zones, begun.plus(waited))) {
+            if (awaitNodes(awaited, begun.plus(waited))) {
                 return;
             }
             reasons.clear();
-            for (String zone : awaited(zones)) {
+            for (String zone : awaited.get()) {
                 reasons.put(
                         zone,
                         refusals.containsKey(zone) ? refusals.get(zone) : nodes.launchStatus(zone));
@@ -89,28 +95,19 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
             }
             set = set.or(this::saveAbsentMembers);
         }
-        giveUp(reasons, set.orElse(""));
+        giveUp(reasons, set.orElse(""), awaited);
     }
 
     /** Returns whether no further node is needed. */
-    private boolean awaitNodes(List<String> zones, Instant limit) throws Halt {
+    private boolean awaitNodes(Supplier<List<String>> awaited, Instant limit) throws Halt {
         return progress.poll(
                 Duration.between(progress.clock().instant(), limit),
                 List.of(BETWEEN_LOOKS),
                 () -> {
                     refreshOnceBooted();
                     Preflight.checkBeforeStep(seen.now());
-                    return awaited(zones).isEmpty();
+                    return awaited.get().isEmpty();
                 });
-    }
-
-    /** Those of the zones for which the plan still waits. */
-    private List<String> awaited(List<String> zones) {
-        return seen.plan().steps().stream()
-                .limit(1)
-                .flatMap(step -> step.zones().stream())
-                .filter(zones::contains)
-                .toList();
     }
 
     /**
@@ -128,7 +125,8 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
         }
     }
 
-    private void giveUp(Map<String, String> reasons, String set) throws Halt {
+    private void giveUp(Map<String, String> reasons, String set, Supplier<List<String>> awaited)
+            throws Halt {
         List<String> sentences = new ArrayList<>();
         reasons.forEach((zone, reason) -> {
             FailedLaunch launch =
@@ -137,7 +135,7 @@ record Launches(Watch seen, NodeActions nodes, VolumeActions volumes, Progress p
             sentences.add(launch.sentences());
         });
         seen.recheck();
-        if (!awaited(List.copyOf(reasons.keySet())).isEmpty()) {
+        if (!awaited.get().isEmpty()) {
             throw new Halt(ProblemCode.NODE_NOT_LAUNCHED, String.join(" ", sentences));
         }
     }

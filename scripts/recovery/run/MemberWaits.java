@@ -1,9 +1,10 @@
 package scripts.recovery.run;
 
+import cluster.EtcdCluster;
+
 import process.Clock;
 
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.MemberSteps;
 import scripts.recovery.state.Cause;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.FileCheck;
@@ -87,6 +88,33 @@ final class MemberWaits {
         await(etcd, members, nodes::awaitLeader, Enough.ALL_WITH_DATA);
     }
 
+    /** Throws at once if too few members can start. */
+    void awaitElection(String etcd) throws Halt {
+        List<String> voters = seen.now().voters(etcd);
+        if (voters.size() < seen.now().etcd(etcd).quorum()) {
+            throw new Halt(
+                    ProblemCode.ETCD_SILENT,
+                    "Too few members of " + etcd + " can start, so it cannot elect a leader.");
+        }
+        awaitLeader(etcd, voters);
+    }
+
+    /**
+     * A new member copies the leader, so it must first be known that the others agree with that.
+     */
+    void compareUnlessKnown() throws Halt {
+        Observation now = seen.now();
+        for (EtcdCluster etcd : now.etcds()) {
+            List<String> serving = now.serving(etcd);
+            boolean isDue = now.lacksComparison(etcd.etcd()) && !now.hasAllMembers(etcd.etcd());
+            if (isDue && !awaitAll(etcd.etcd(), serving).equals(serving)) {
+                throw new Halt(
+                        ProblemCode.PLAN_DIFFERS,
+                        "A member of " + etcd.etcd() + " has failed. Review the plan again.");
+            }
+        }
+    }
+
     /** Returns the nodes whose members serve the same data. They are at least a quorum. */
     List<String> awaitQuorum(String etcd, List<String> members) throws Halt {
         return await(etcd, members, nodes::awaitMembers, Enough.QUORUM);
@@ -155,8 +183,14 @@ final class MemberWaits {
     }
 
     /** Without the members that wait on an empty volume alongside a quorum. */
-    static List<String> withData(String etcd, List<String> members, Observation now) {
-        List<String> empty = MemberDisk.nodeIds(MemberSteps.empty(etcd, now));
+    private static List<String> withData(String etcd, List<String> members, Observation now) {
+        List<String> empty =
+                MemberDisk.nodeIds(
+                        now.disks(
+                                etcd,
+                                disk ->
+                                        disk.is(MemberDisk.Kind.EMPTY)
+                                                && now.commits(etcd).isQuorumSeen()));
         return members.stream().filter(node -> !empty.contains(node)).toList();
     }
 

@@ -18,6 +18,7 @@ import restore.RestoreRequest.Stage;
 
 import scripts.recovery.audit.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;
+import scripts.recovery.plan.Action;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
@@ -30,8 +31,6 @@ import scripts.recovery.state.Observation;
 import sets.Labels;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
-
-import steps.Step;
 
 import store.BackupStore;
 
@@ -303,10 +302,12 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
 
     private Check dryRuns() {
         List<Proposal> proposals = new ArrayList<>();
-        plan.strategy().changes().forEach(step -> proposals.add(step.proposal()));
-        plan.strategy()
-                .onNodes()
-                .forEach(etcd -> proposals.addAll(plan.volumesOf(etcd).forRunningNodes()));
+        plan.repairs().tags().forEach(change -> proposals.add(change.proposal()));
+        if (plan.hasRepairs()) {
+            plan.expected()
+                    .etcdNames()
+                    .forEach(etcd -> proposals.addAll(plan.volumesOf(etcd).forRunningNodes()));
+        }
         toRetire().forEach(failed -> proposals.add(failed.retirement()));
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
@@ -356,7 +357,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
     }
 
     private List<Volume> volumesToDetach() {
-        if (!isDrill && plan.strategy().volumeSteps().stream().noneMatch(Step::leavesEtcdStopped)) {
+        if (!isDrill && !plan.has(Action.DETACH_SPARE)) {
             // EC2 may refuse any call for a volume in the state error.
             return toRetire().stream()
                     .map(FailedVolume::volume)

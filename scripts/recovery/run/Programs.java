@@ -14,7 +14,10 @@ import java.util.List;
 record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits waits) {
     /** Also those without a process: the kubelet restarts them as soon as etcd is back. */
     void stopApiServers() throws Halt {
-        List<String> all = seen.now().nodeIds();
+        stopApiServers(seen.now().nodeIds());
+    }
+
+    void stopApiServers(List<String> all) throws Halt {
         if (!all.isEmpty()) {
             stopping(all, List.of());
             nodes.stopApiServers(all);
@@ -79,13 +82,33 @@ record Programs(Watch seen, NodeActions nodes, Journal journal, MemberWaits wait
         }
     }
 
-    void stopAndDetach(String etcd) throws Halt {
-        stopping(seen.now().nodeIds(), List.of(etcd));
-        nodes.stopAndDetach(etcd, seen.now().nodeIds());
+    void stopAndDetach(String etcd, List<String> ids) throws Halt {
+        stopping(ids, List.of(etcd));
+        nodes.stopAndDetach(etcd, ids);
+    }
+
+    /**
+     * A wiped member would give the first volume that is remounted a quorum, and the next may have
+     * later writes.
+     */
+    void pauseDamaged(String etcd) throws Halt {
+        List<MemberDisk> damaged =
+                seen.now().disks(etcd, disk -> disk.is(Kind.DAMAGED) && !disk.isStopped(etcd));
+        if (!damaged.isEmpty()) {
+            pause(etcd, MemberDisk.nodeIds(damaged));
+        }
+    }
+
+    /** Its API server keeps running. */
+    void restart(String etcd, String node) throws Halt {
+        seen.record().of(etcd).stopped(true);
+        journal.save();
+        nodes.stopManagers(etcd, List.of(node));
+        startStopped(etcd, List.of(node));
     }
 
     /** Stopping etcd on a node also stops its API server. */
-    void stopping(List<String> ids, List<String> etcds) throws Halt {
+    private void stopping(List<String> ids, List<String> etcds) throws Halt {
         seen.record().stoppedApi(true);
         etcds.forEach(etcd -> seen.record().of(etcd).stopped(true));
         journal.save();

@@ -11,9 +11,13 @@ import tags.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Announces each step with its number in the plan and the elapsed time, and records how it ended.
@@ -33,7 +37,8 @@ public final class Progress {
     private final Stop stop;
     private final List<Taken> taken = new ArrayList<>();
     private Instant begun;
-    private int number;
+    private List<PlannedStep> planned = List.of();
+    private final Set<Integer> numbered = new HashSet<>();
     private String lastDetail = "";
 
     /**
@@ -47,16 +52,36 @@ public final class Progress {
     }
 
     /** Starts the clock, once the plan is confirmed. */
-    void begin() {
+    void begin(List<PlannedStep> confirmed) {
+        planned = confirmed;
         begun = stop.clock().instant();
     }
 
     /**
-     * @param later how many steps are planned after this one
+     * A step keeps its number from the confirmed plan, also if it turns out to have other details.
      */
-    void step(PlannedStep step, int later, Work work) throws Halt {
-        number++;
-        run("Step " + number + "/" + (number + later), step, work);
+    void step(PlannedStep step, Work work) throws Halt {
+        OptionalInt index = open().filter(n -> planned.get(n).equals(step)).findFirst();
+        if (index.isEmpty()) {
+            index = open().filter(n -> planned.get(n).action() == step.action()).findFirst();
+        }
+        index.ifPresent(numbered::add);
+        run(
+                index.isEmpty()
+                        ? "Extra step"
+                        : "Step " + (index.getAsInt() + 1) + "/" + planned.size(),
+                step,
+                work);
+    }
+
+    private IntStream open() {
+        return IntStream.range(0, planned.size()).filter(n -> !numbered.contains(n));
+    }
+
+    /** The steps of the confirmed plan after the latest one that was begun. */
+    List<PlannedStep> left() {
+        return planned.subList(
+                numbered.stream().mapToInt(n -> n + 1).max().orElse(0), planned.size());
     }
 
     void run(String label, PlannedStep step, Work work) throws Halt {

@@ -27,8 +27,8 @@ import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.observe.Subject;
 import scripts.recovery.observe.Workers;
 import scripts.recovery.plan.Consent;
-import scripts.recovery.plan.EtcdGuard;
-import scripts.recovery.plan.Planner;
+import scripts.recovery.plan.PlannedStep;
+import scripts.recovery.plan.Plans;
 import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Request;
@@ -90,8 +90,9 @@ public final class RecoveryRun implements AutoCloseable {
     private final ClusterLock lock;
     private final Journal journal;
     private final VolumeActions volumes;
-    private final StepActions actions;
+    private final Actions actions;
     private final RecoveryPlan firstPlan;
+    private RecoveryPlan plan;
     private List<Check> checks = List.of();
     private List<NodeQueries.LogTail> logs = List.of();
     private List<Cost> costs = List.of();
@@ -128,13 +129,13 @@ public final class RecoveryRun implements AutoCloseable {
                         databases,
                         request().stopNodes(),
                         ops.console());
-        Planner planner = new Planner(request(), observer.readings());
+        Plans plans = new Plans(request(), observer.readings());
         RecordSearch.Found found =
-                new RecordSearch(observer, planner, folders)
-                        .find(subject.name(), operator, clock.instant());
+                new RecordSearch(observer, folders).find(subject.name(), operator, clock.instant());
         stored = found.stored();
-        seen = new Watch(observer, planner.forRun(options.planId(), found.now()), found.now());
-        firstPlan = seen.plan();
+        seen = new Watch(observer, plans.forRun(options.planId(), found.now()), found.now());
+        firstPlan = Procedure.listed(seen.plan());
+        plan = firstPlan;
 
         evidence = new Evidence(stored.folderOf(record()).orElse(folders.newFolder(record())));
         progress = new Progress(ops::say, evidence::log, options.isVerbose(), ops.stop());
@@ -148,7 +149,7 @@ public final class RecoveryRun implements AutoCloseable {
                         ops, commands, options.initRate(), seen, journal, evidence, progress);
         Programs programs =
                 new Programs(seen, nodes, journal, new MemberWaits(seen, nodes, progress));
-        actions = new StepActions(programs, volumes, hungNodes(), databases, progress);
+        actions = Actions.of(programs, volumes, hungNodes(), databases, progress);
     }
 
     /** Who runs it, as one shell word. */
@@ -173,7 +174,7 @@ public final class RecoveryRun implements AutoCloseable {
             throw plan().refusal().get();
         }
         if (!plan().hasWork() || plan().onlyCloses()) {
-            Promises.beforeSuccess(plan());
+            Ending.checkData(plan());
         }
         checkStopNodes();
     }
@@ -219,6 +220,8 @@ public final class RecoveryRun implements AutoCloseable {
                 .filter(note -> note.is(ProblemCode.GO_BACK_CANCELLED))
                 .forEach(record()::followUp);
         journal.end(Status.FINISHED);
+        seen.replan();
+        plan = seen.plan();
         return true;
     }
 
@@ -226,7 +229,13 @@ public final class RecoveryRun implements AutoCloseable {
     public void checkPrerequisites(Check lockCheck) throws Halt {
         saveLogs();
         boolean hasWork = plan().hasWork();
-        boolean isDrill = !hasWork && plan().causes().isEmpty();
+        boolean isDrill =
+                !hasWork
+                        && plan().causes().isEmpty()
+                        && now().etcds().stream()
+                                .allMatch(etcd ->
+                                        etcd.isAtHome(now().facts())
+                                                || now().hasAllMembers(etcd.etcd()));
         checks = new ArrayList<>();
         // What another run is doing would fail the other checks.
         if (lockCheck.preventsRecovery()) {
@@ -279,9 +288,9 @@ public final class RecoveryRun implements AutoCloseable {
         return further;
     }
 
-    /** Refuses a plan that would endanger a serving etcd, or that --plan does not name. */
+    /** Refuses a plan that --plan does not name. */
     public void checkPlan() throws Halt {
-        EtcdGuard.check(plan());
+
         Consent consent = new Consent(plan());
         if (options.planId().filter(id -> !consent.knows(id)).isPresent()) {
             countCosts();
@@ -331,23 +340,37 @@ public final class RecoveryRun implements AutoCloseable {
             confirm(new Consent(plan()));
         }
         record().become(plan().isAbort() ? Status.ABORTING : Status.RUNNING);
-        if (hasSeenPlan) {
-            seen.reviewed();
-        }
     }
 
-    /** Changes the cluster, one step at a time. See {@link ControlLoop}. */
+    /** Changes the cluster, one step at a time. See {@link Procedure}. */
     public void takeSteps() throws Halt {
         isApplying = true;
         now().access().ifPresent(how -> ops.say("Access: " + how));
         ops.say("Evidence: " + evidence.folder());
+        progress.begin(plan.steps());
+        boolean hasTakenAll = false;
         try {
-            new ControlLoop(seen, actions, journal, lock, progress).run();
+            new Taking(actions, lock).run();
+            hasTakenAll = true;
+            new Ending(actions).end();
         } catch (Halt | AwsFailure failed) {
             evidence.log("Error: " + failed.getMessage());
-
             throw failed;
+        } finally {
+            plan = hasTakenAll ? seen.plan() : left();
         }
+    }
+
+    /**
+     * An interrupted run reads nothing more, so its latest choice can be from before some steps.
+     */
+    private RecoveryPlan left() {
+        RecoveryPlan next = Procedure.listed(seen.plan());
+        List<PlannedStep> done =
+                taken().stream().filter(Progress.Taken::isDone).map(Progress.Taken::step).toList();
+        return next.now() == now()
+                ? next
+                : next.with(next.steps().stream().filter(step -> !done.contains(step)).toList());
     }
 
     /**
@@ -381,8 +404,7 @@ public final class RecoveryRun implements AutoCloseable {
     }
 
     private void confirm(Consent consent) {
-        record().announced(plan().announcedDowntime());
-        record().confirm(consent.accepted(progress.clock().instant()));
+        consent.accept(progress.clock().instant());
         for (String etcd : now().etcdNames()) {
             now().revision(etcd).ifPresent(record().of(etcd)::sawRevision);
             now().store(etcd).flatMap(plan()::newestBackup).ifPresent(record().of(etcd)::sawBackup);
@@ -432,8 +454,9 @@ public final class RecoveryRun implements AutoCloseable {
         return options.request();
     }
 
+    /** After a run, what is left to do. */
     public RecoveryPlan plan() {
-        return seen.plan();
+        return plan;
     }
 
     /** The plan with which this run began. */
@@ -442,7 +465,7 @@ public final class RecoveryRun implements AutoCloseable {
     }
 
     public boolean canAbort() {
-        return seen.abortPlan().refusal().isEmpty();
+        return seen.canAbort();
     }
 
     public Observation now() {
@@ -475,7 +498,7 @@ public final class RecoveryRun implements AutoCloseable {
     }
 
     public Optional<String> newSet() {
-        return actions.newSet();
+        return actions.closing().newSet();
     }
 
     /** Whether it has passed the confirmation. */

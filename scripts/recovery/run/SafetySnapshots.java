@@ -4,8 +4,6 @@ import account.Snapshot;
 
 import report.Problem;
 
-import scripts.recovery.plan.Action;
-import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
@@ -25,10 +23,6 @@ import java.util.Set;
  * happen at any time. A run takes each one again only once, because it may always fail.
  */
 final class SafetySnapshots {
-    /** They replace, move or compact the data of the rebuild's members. */
-    private static final Set<Action> OF_REBUILD =
-            Set.of(Action.ADD_MEMBERS, Action.COMPACT, Action.DEFRAGMENT);
-
     private final Watch seen;
     private final VolumeActions volumes;
     private final Switches switches;
@@ -44,34 +38,14 @@ final class SafetySnapshots {
         this.failedVolumes = failedVolumes;
     }
 
-    void retakeBefore(PlannedStep step) throws Halt {
-        if (seen.plan().isAbort()) {
-            return;
-        }
-        if (step.action() == Action.REMOUNT_FAILED || step.action() == Action.STOP_NODES) {
-            retakeBeforeFsck(step);
-        } else if (step.action() == Action.SWITCH) {
-            retakeBeforeSwitch(step.etcd());
-        } else if (OF_REBUILD.contains(step.action())) {
-            for (String etcd : step.etcds()) {
-                retakeDuringRebuild(etcd);
-            }
-        }
-    }
-
-    private void retakeBeforeFsck(PlannedStep step) throws Halt {
-        List<FailedVolume> mounted =
-                seen.plan().failedVolumes().stream()
-                        .filter(each -> step.volumes().contains(each.id()) || each.isOnNodeToStop())
-                        .filter(FailedVolume::mayRecover)
-                        .toList();
+    void retakeBeforeFsck(List<FailedVolume> mounted) throws Halt {
         if (isDue(mounted.stream().map(FailedVolume::id).toList())) {
             failedVolumes.snapshot(mounted);
         }
     }
 
     /** Once a member is switched, a new set would hold two etcd clusters. */
-    private void retakeBeforeSwitch(String etcd) throws Halt {
+    void retakeBeforeSwitch(String etcd) throws Halt {
         boolean hasOldData =
                 Switchover.of(etcd, seen.now()).filter(all -> all.switched().isEmpty()).isPresent();
         if (hasOldData && seen.record().of(etcd).isReplacedDataSaved() && isDue(withData(etcd))) {
@@ -79,7 +53,7 @@ final class SafetySnapshots {
         }
     }
 
-    private void retakeDuringRebuild(String etcd) throws Halt {
+    void retakeBeforeRepair(String etcd) throws Halt {
         boolean wasSaved =
                 seen.plan().strategy().plans(etcd, r -> seen.record().hasCopied(r.key()));
         if (wasSaved && isDue(withData(etcd))) {

@@ -12,7 +12,6 @@ import scripts.recovery.state.Halt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -28,8 +27,7 @@ record SnapshotWaits(Context ops, Watch seen, Progress progress) {
 
     private static final Duration BETWEEN_LINES = Duration.ofSeconds(30);
 
-    void awaitListed() throws Halt {
-        List<ListedCopy> copies = seen.plan().copies().awaited();
+    void awaitListed(List<ListedCopy> copies) throws Halt {
         copies.forEach(copy -> progress.detail(copy.message().summary()));
         boolean isApiUp = seen.now().isApiUp();
         if (isApiUp) {
@@ -42,7 +40,7 @@ record SnapshotWaits(Context ops, Watch seen, Progress progress) {
                         ? PATIENCE_FOR_FAILED_DEVICE
                         : PATIENCE;
         await(
-                copies.stream().map(copy -> copy.awaited().orElseThrow()).distinct().toList(),
+                copies.stream().flatMap(copy -> copy.awaited().stream()).distinct().toList(),
                 isApiUp ? PATIENCE_WHILE_API_IS_UP : patience);
     }
 
@@ -71,11 +69,7 @@ record SnapshotWaits(Context ops, Watch seen, Progress progress) {
     /**
      * A snapshot's contents are fixed when it starts, so only those that are read must complete.
      */
-    void awaitSurvivors(Collection<Snapshot> snapshots) throws Halt {
-        List<Snapshot> pending = seen.plan().strategy().pendingReads(snapshots, seen.now());
-        if (!pending.isEmpty()) {
-            progress.detail("The next steps depend on the data of the surviving volumes");
-        }
+    void awaitSurvivors(List<Snapshot> pending) throws Halt {
         await(pending, PATIENCE_FOR_SURVIVORS);
     }
 

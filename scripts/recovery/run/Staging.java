@@ -6,15 +6,11 @@ import history.RaftPosition;
 
 import image.Flaw;
 
-import report.Problem;
-
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.observe.ReadFailures;
 import scripts.recovery.observe.Salvaging;
 import scripts.recovery.plan.RebuildChecks;
-import scripts.recovery.state.EtcdRecord;
-import scripts.recovery.state.EtcdStatus;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.ManagerState;
@@ -37,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,91 +122,6 @@ record Staging(
         } catch (UnusableCopy unusable) {
             throw rejected(unusable.getMessage());
         }
-    }
-
-    /** The data is intact, so a bump that cannot be staged is skipped and keeps no API down. */
-    void copyAndStop() throws Halt {
-        String etcd = rebuild.etcd();
-        programs.stopApiServers();
-        programs.waits().awaitQuorum(etcd, seen.now().voters(etcd));
-        seen.recheck();
-        seen.record().of(etcd).begin(rebuild);
-        try {
-            stageOwnDataAndStop();
-        } catch (Halt | UnusableCopy failed) {
-            progress.haltIfInterrupted();
-            seen.record().abandon(rebuild);
-            seen.record().of(etcd).bump(EtcdRecord.Bump.SKIPPED);
-            String summary = "The revision of " + etcd + " was not bumped: " + failed.getMessage();
-            ProblemCode code = ProblemCode.REVISION;
-            seen.record().followUp(Problem.warning(code, etcd, summary, code.remedy()));
-        }
-    }
-
-    /**
-     * Stages the running cluster's own data, and stops it. Any client can write until the quorum is
-     * gone, so the leader is stopped last, and is copied again if it has moved on.
-     */
-    private void stageOwnDataAndStop() throws Halt, UnusableCopy {
-        String etcd = rebuild.etcd();
-        RebuildChecks.checkSpace(etcd, 2 * seen.now().databaseBytes(etcd), seen.now());
-        Target target = target(managed());
-        if (!target.bumps()) {
-            throw new Halt(ProblemCode.STEP_FAILED, "The nodes have no program that can do it.");
-        }
-        EtcdStatus copied = stageCopyOf(leader(), target);
-        seen.recheck();
-        MemberDisk leader = leader();
-        List<String> others = new ArrayList<>(seen.now().nodeIds());
-        others.remove(leader.nodeId());
-        if (!others.isEmpty()) {
-            programs.pause(etcd, others);
-            seen.recheck();
-        }
-        if (statusOf(leader).revision() != copied.revision()) {
-            progress.detail("A client has written to " + etcd + ". Copying it again");
-            copied = stageCopyOf(leader, target);
-        }
-        programs.pause(etcd, List.of(leader.nodeId()));
-        seen.recheck();
-        for (MemberDisk disk : seen.disks(rebuild)) {
-            boolean hasProgram = MemberDisk.names(target.members()).contains(disk.member());
-            if (hasProgram && disk.is(Kind.MEMBER) && disk.starts(leader.state().token())) {
-                nodes.checkEndedAt(etcd, disk, copied.revision());
-            }
-        }
-        if (seen.disks(rebuild).size() == 1) {
-            new LateWrites(seen, rebuild).checkNoneAfter(leader, copied.committedIndex());
-        }
-    }
-
-    /** During an election, or if the leader's data is wrong, any other member that serves. */
-    private MemberDisk leader() throws Halt {
-        String etcd = rebuild.etcd();
-        return seen.disks(rebuild).stream()
-                .filter(disk -> disk.serves(etcd) && !disk.differs(etcd))
-                .max(Comparator.comparing(disk -> disk.node().get().member(etcd).state()))
-                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, etcd + " has no leader."));
-    }
-
-    private EtcdStatus statusOf(MemberDisk member) throws Halt {
-        String unknown = "Member " + member.member() + " does not report its revision.";
-        return seen.now()
-                .mounted(rebuild.etcd(), member.volumeId())
-                .flatMap(disk -> disk.status(rebuild.etcd()))
-                .orElseThrow(() -> new Halt(ProblemCode.STEP_FAILED, unknown));
-    }
-
-    /** Returns a state that the copy certainly includes. */
-    private EtcdStatus stageCopyOf(MemberDisk member, Target target) throws Halt, UnusableCopy {
-        EtcdStatus status = statusOf(member);
-        Path file = newFile();
-        nodes.fetchDatabase(rebuild.etcd(), member.nodeId(), file);
-        stage(
-                new Packed(file, Map.of(member.member(), NodeActions.Origin.MEMBER), () -> {}),
-                target,
-                null);
-        return status;
     }
 
     private Target target(List<MemberDisk> members) throws Halt, UnusableCopy {

@@ -3,6 +3,9 @@ package scripts.recovery.run;
 import output.EtcdReport;
 
 import scripts.recovery.nodes.NodeActions;
+import scripts.recovery.plan.RevisionBumps;
+import scripts.recovery.plan.Strategy;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.EtcdVersions;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.ManagerState;
@@ -25,10 +28,28 @@ import java.util.Optional;
 record Switches(
         Watch seen, NodeActions nodes, Programs programs, VolumeActions volumes, Journal journal) {
 
+    /** The record gets what the comparison has shown, because the switch ends the evidence. */
+    void begin(List<Rebuild> rebuilds) {
+        Strategy strategy = seen.plan().strategy();
+        for (Rebuild rebuild : rebuilds) {
+            String etcd = rebuild.etcd();
+            EtcdRecord record = seen.record().of(etcd);
+            record.begin(rebuild);
+            strategy.walEnds(etcd).ifPresent(record::sawWalEnds);
+            if (RevisionBumps.hasAllWrites(etcd, strategy, seen.now())) {
+                record.sawCurrentData();
+            }
+            record.backupLead(strategy.backupLead(etcd, seen.record()));
+        }
+        seen.beganSwitch();
+    }
+
     /** etcd-manager keeps the state file in memory, so it must not run during a switch. */
     void stop(List<String> etcds) throws Halt {
         etcds.forEach(etcd -> seen.record().of(etcd).outdateReplacedData());
-        programs.stopApiServers();
+        if (!seen.now().isApiHeld()) {
+            programs.stopApiServers();
+        }
         for (String etcd : etcds) {
             programs.pause(etcd, seen.now().nodeIds());
         }
@@ -114,13 +135,17 @@ record Switches(
         return switchover.data().version().isEmpty() ? assumed : switchover.data().version();
     }
 
-    /**
-     * Returns the nodes of the switched members. The others start too, so that they can be
-     * replaced.
-     */
-    List<String> start(String etcd) throws Halt {
-        programs.startQuorum(etcd, seen.now().holders(seen.now().etcd(etcd)));
-        return MemberDisk.nodeIds(Switchover.of(etcd, seen.now()).orElseThrow().switched());
+    /** Members without the data start too, so that they can be replaced. Only the waits overlap. */
+    void start(List<Rebuild> rebuilds) throws Halt {
+        for (Rebuild rebuild : rebuilds) {
+            programs.startQuorum(rebuild.etcd(), seen.now().holders(seen.etcd(rebuild)));
+        }
+        for (Rebuild rebuild : rebuilds) {
+            List<MemberDisk> switched =
+                    Switchover.of(rebuild.etcd(), seen.now()).orElseThrow().switched();
+            programs.waits().awaitQuorum(rebuild.etcd(), MemberDisk.nodeIds(switched));
+            seen.record().finish(rebuild);
+        }
     }
 
     void switchBack(String etcd) throws Halt {

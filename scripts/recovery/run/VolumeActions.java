@@ -2,7 +2,6 @@ package scripts.recovery.run;
 
 import aws.Connection;
 
-import cluster.Clusters;
 import cluster.PlannedChange;
 
 import command.Context;
@@ -17,6 +16,7 @@ import report.Problem;
 import report.Report;
 
 import restore.Proposal;
+import restore.RecoveryPoints;
 import restore.RestoreRequest.GuardOverride;
 
 import scripts.recovery.nodes.Lines;
@@ -29,15 +29,12 @@ import sets.ConfirmedData;
 import sets.RecoveryPoint;
 import sets.SnapshotSet;
 
-import steps.CommandStep;
-
 import tags.ProblemCode;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -92,23 +89,26 @@ public final class VolumeActions {
         return List.copyOf(changes);
     }
 
-    void execute(CommandStep step) throws Halt {
-        if (step instanceof CommandStep.Change change) {
-            for (RecoveryPoint point : change.recoveryPoints()) {
+    /** Runs fix-tags, or finishes a run of restore-volume. */
+    void change(Proposal proposal) throws Halt {
+        for (RecoveryPoint point : RecoveryPoints.of(proposal)) {
+            if (point.source().isPresent()) {
                 seen.record().of(point.etcd()).restoring(RestorePoint.of(point));
             }
-            seen.record().changingVolumes();
-            announce(change.proposal());
-            seen.changed(finish(run(change, options(change.proposal()))));
-        } else if (step instanceof CommandStep.Save) {
-            awaitReads(startSet(List.of()).runId());
-        } else {
-            EtcdReport report = run(step, List.of());
-            // An unread fact fails a check, but must not block a restore.
-            if (!report.check().isConcluded() || report.outcome() == Outcome.INTERRUPTED) {
-                haltOn(report, FAILURES);
-            }
         }
+        if (proposal.restore().isPresent()) {
+            create(List.of(proposal));
+            return;
+        }
+        seen.record().changingVolumes();
+        announce(proposal);
+        // The data shows which volume is whose.
+        finish(
+                apply(
+                        proposal,
+                        seen.now().facts().contents().isEmpty()
+                                ? List.of()
+                                : List.of("--inspect")));
     }
 
     /**
@@ -123,11 +123,9 @@ public final class VolumeActions {
         }
         List<Supplier<EtcdReport>> running = new ArrayList<>();
         for (Proposal proposal : proposals) {
-            List<String> options = options(proposal);
-            options.add(GuardOverride.FOR_REBUILD.option());
             running.add(
                     Connection.beside(
-                            () -> run(new CommandStep.Change(proposal, false, "", 0), options)));
+                            () -> apply(proposal, List.of(GuardOverride.FOR_REBUILD.option()))));
         }
         for (EtcdReport report : running.stream().map(Supplier::get).toList()) {
             finish(report);
@@ -139,9 +137,7 @@ public final class VolumeActions {
         Proposal proposal = failed.retirement();
         seen.record().changingVolumes();
         journal.save();
-        List<String> options = options(proposal);
-        options.addAll(List.of("--failed", failed.id()));
-        finish(run(new CommandStep.Change(proposal, false, "", 0), options));
+        finish(apply(proposal, List.of("--failed", failed.id())));
     }
 
     /**
@@ -150,9 +146,10 @@ public final class VolumeActions {
      * @param etcds empty for all
      */
     EtcdReport startSet(List<String> etcds) throws Halt {
-        List<String> options = new ArrayList<>(List.of("--no-wait"));
+        List<String> options = new ArrayList<>(List.of("--keep-for", "30d", "--no-wait"));
         etcds.forEach(etcd -> options.add("--etcd=" + etcd));
-        EtcdReport report = run(new CommandStep.Save(seen.now().cluster(), ""), options);
+        // Scheduled retention would otherwise delete the set within a day.
+        EtcdReport report = snapshotAll(options);
         haltOn(report, FAILURES);
         seen.record().startedSet(report.runId());
         for (SnapshotSet set : report.sets().all()) {
@@ -178,12 +175,6 @@ public final class VolumeActions {
         return new SnapshotWaits(ops, seen, progress);
     }
 
-    private void awaitReads(String set) throws Halt {
-        String cluster = seen.now().cluster();
-        Set<String> volumes = new Clusters(seen.now().facts()).everHad(cluster);
-        waits().awaitSurvivors(ops.session().queries().snapshotsOfSet(set, cluster, volumes));
-    }
-
     /** Returns the name of the new snapshot set, if it is restorable. */
     Optional<String> takeSet() {
         // The operator has confirmed this data, so verify-snapshots must not take it for a reset.
@@ -191,8 +182,7 @@ public final class VolumeActions {
                 seen.record().of(ClusterIdentity.ETCD).hasNewData()
                         ? ConfirmedData.options(progress.clock().instant())
                         : List.of();
-        List<SnapshotSet> sets =
-                run(new CommandStep.Save(seen.now().cluster(), "", false), options).sets().all();
+        List<SnapshotSet> sets = snapshotAll(options).sets().all();
         boolean isRestorable =
                 sets.stream()
                         .filter(set -> seen.now().etcdNames().contains(set.etcd()))
@@ -209,21 +199,25 @@ public final class VolumeActions {
         journal.save();
     }
 
-    private List<String> options(Proposal proposal) {
+    private EtcdReport snapshotAll(List<String> options) {
+        return run(List.of("snapshot-all", "--cluster", seen.now().cluster()), options);
+    }
+
+    private EtcdReport apply(Proposal proposal, List<String> more) {
         List<String> options = new ArrayList<>(List.of("--yes", "--plan", proposal.plan().id()));
         if (proposal.kind() == Proposal.Kind.RESTORE) {
             initRate.ifPresent(rate -> options.add("--init-rate=" + rate));
         }
-        return options;
+        options.addAll(more);
+        return run(proposal.words(), options);
     }
 
-    private List<PlannedChange> finish(EtcdReport report) throws Halt {
+    private void finish(EtcdReport report) throws Halt {
         report.problems().stream()
                 .filter(VolumeActions::needsFollowUp)
                 .forEach(seen.record()::followUp);
         haltOn(report, FAILURES);
         haltOn(report, Set.of(Outcome.PARTIAL));
-        return done(report);
     }
 
     private static boolean needsFollowUp(Problem problem) {
@@ -259,28 +253,8 @@ public final class VolumeActions {
         return isOfAws && problem.severity() == Problem.Severity.ERROR;
     }
 
-    private static List<PlannedChange> done(EtcdReport report) {
-        List<PlannedChange> done = new ArrayList<>();
-        for (Change c : report.changes().all()) {
-            boolean isOfVolume = Set.of("create_volume", "tag", "untag").contains(c.action());
-            if (isOfVolume && c.status() == Change.Status.DONE) {
-                done.add(
-                        new PlannedChange(
-                                PlannedChange.Action.valueOf(c.action().toUpperCase(Locale.ROOT)),
-                                c.resource(),
-                                c.resource(),
-                                c.etcd(),
-                                c.member(),
-                                c.reason(),
-                                c.before(),
-                                c.after()));
-            }
-        }
-        return done;
-    }
-
-    private EtcdReport run(CommandStep step, List<String> options) {
-        List<String> arguments = new ArrayList<>(step.words());
+    private EtcdReport run(List<String> words, List<String> options) {
+        List<String> arguments = new ArrayList<>(words);
         String command = arguments.removeFirst();
         String file =
                 "%s-%d-%s.json"

@@ -2,73 +2,89 @@ package scripts.recovery.run;
 
 import restore.Proposal;
 
-import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
+import scripts.recovery.state.Rebuild;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Creates the volumes that are due, and has the nodes mount them. */
-record VolumeSupply(Watch seen, VolumeActions volumes, NodeActions nodes, Programs programs) {
-    void provide(List<String> etcds) throws Halt {
-        create(etcds);
+/**
+ * Creates the volumes that members lack, and has the nodes mount them.
+ *
+ * @param members by etcd cluster
+ */
+record VolumeSupply(Actions actions, Map<String, List<String>> members) {
+    private Observation now() {
+        return actions.seen().now();
+    }
+
+    void provide() throws Halt {
+        actions.waits().compareUnlessKnown();
+        create();
         Map<String, List<String>> mounting = new LinkedHashMap<>();
-        for (String etcd : etcds) {
+        for (String etcd : members.keySet()) {
             List<String> waiting = waitingNodes(etcd);
             if (!waiting.isEmpty()) {
                 // A restart spares the minute that etcd-manager sleeps between its searches for a
                 // volume.
-                nodes.beginStartingEtcd(etcd, waiting);
+                actions.nodes().beginStartingEtcd(etcd, waiting);
                 mounting.put(etcd, waiting);
             }
         }
         for (String etcd : mounting.keySet()) {
-            programs.waits().onNodes().awaitMounts(etcd, mounting.get(etcd));
+            actions.waits().onNodes().awaitMounts(etcd, mounting.get(etcd));
         }
     }
 
-    private void create(List<String> etcds) throws Halt {
-        for (String etcd : etcds) {
-
+    private void create() throws Halt {
+        for (String etcd : members.keySet()) {
+            needed(etcd)
+                    .rebuild()
+                    .filter(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT)
+                    .ifPresent(actions.record().of(etcd)::begin);
             if (needed(etcd).mustDetach()) {
-                programs.stopAndDetach(etcd);
-                seen.recheck();
+                actions.programs().stopAndDetach(etcd, now().nodeIds());
+                actions.seen().recheck();
             }
         }
         // Empty volumes take their settings from a restored one, so that comes first.
         for (Proposal.Kind kind : List.of(Proposal.Kind.RESTORE, Proposal.Kind.CREATE_EMPTY)) {
             List<Proposal> due =
-                    etcds.stream()
-                            .flatMap(etcd -> needed(etcd).due().stream())
+                    members.keySet().stream()
+                            .flatMap(etcd -> needed(etcd).proposals(disks(etcd)).stream())
                             .filter(proposal -> proposal.kind() == kind)
                             .toList();
             if (!due.isEmpty()) {
-                volumes.create(due);
-                seen.recheck();
-                etcds.forEach(etcd -> seen.record().of(etcd).noteLoneSnapshot(seen.now()));
+                actions.volumes().create(due);
+                actions.seen().recheck();
+                members.keySet().forEach(etcd -> actions.record().of(etcd).noteLoneSnapshot(now()));
             }
         }
     }
 
     private RebuildVolumes needed(String etcd) {
-        return new RebuildVolumes(etcd, seen.record().of(etcd).begun(), seen.now());
+        return new RebuildVolumes(etcd, actions.seen().plan().strategy().rebuild(etcd), now());
+    }
+
+    private List<MemberDisk> disks(String etcd) {
+        return now().disks(etcd, disk -> members.get(etcd).contains(disk.member()));
     }
 
     private List<String> waitingNodes(String etcd) {
-        List<Node> waiting = new ArrayList<>(seen.now().nodes());
-        List<String> zones = new ArrayList<>();
-        for (MemberDisk disk : seen.now().disks(etcd)) {
-            disk.node().ifPresent(waiting::remove);
-            if (disk.is(Kind.UNMOUNTED)) {
-                zones.add(disk.volume().orElseThrow().zone());
-            }
-        }
+        List<Node> waiting = new ArrayList<>(now().nodes());
+        now().disks(etcd).forEach(disk -> disk.node().ifPresent(waiting::remove));
+        List<String> zones =
+                disks(etcd).stream()
+                        .filter(disk -> disk.is(Kind.UNMOUNTED))
+                        .map(disk -> disk.volume().orElseThrow().zone())
+                        .toList();
         return waiting.stream()
                 .filter(node -> zones.contains(node.instance().zone()))
                 .map(Node::id)

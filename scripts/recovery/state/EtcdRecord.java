@@ -54,7 +54,7 @@ public final class EtcdRecord {
     private StagedData staged;
     private Rebuild rebuilt;
     private FailedRejoin failedRejoin;
-    private ExpectedData expected;
+    private List<Map<String, Long>> floor = List.of();
     private String savedSet;
     private String returnSet;
 
@@ -165,7 +165,7 @@ public final class EtcdRecord {
             rebuilt = rebuild;
             returnSet = savedSet;
             rejected.clear();
-            expected = rebuild.isGoBack() ? null : expected;
+            floor = List.of();
             failedRejoin = null;
         }
         isStopped = false;
@@ -311,21 +311,21 @@ public final class EtcdRecord {
                 .isPresent();
     }
 
-    /** Empty once a quorum was compared with it. */
-    public Optional<ExpectedData> expected() {
-        return Optional.ofNullable(expected);
+    /**
+     * The copies of which the operator expects one of each group to be kept, with their Raft
+     * indexes.
+     */
+    public List<Map<String, Long>> floor() {
+        return floor;
     }
 
-    public void expect(Optional<ExpectedData> data) {
-        expected = data.orElse(null);
+    /** Empty once the data has served, because that adds writes which no confirmed copy has. */
+    public void floor(List<Map<String, Long>> groups) {
+        floor = groups;
     }
 
     public Optional<FailedRejoin> failedRejoin() {
         return Optional.ofNullable(failedRejoin);
-    }
-
-    void failed(FailedRejoin rejoin) {
-        failedRejoin = rejoin;
     }
 
     /** Whether this recovery has formed its quorum on the nodes, which EC2 does not show. */

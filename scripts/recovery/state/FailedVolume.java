@@ -47,9 +47,14 @@ public record FailedVolume(String etcd, String member, Volume volume, Observatio
         return etcd + "/" + member;
     }
 
-    /** What the operator confirms. It covers a remount, and the replacement if that fails. */
-    public String key() {
-        return "repair " + id();
+    /** Whether the quorum of this etcd cluster would end with the stop of its node. */
+    public boolean isNeededBy(String name) {
+        return now.commits(name).needs(volume.attachedTo().stream().toList());
+    }
+
+    /** An unmount can restart the other members on the same node. */
+    public boolean wouldInterruptMain() {
+        return !etcd.equals("main") && !isOnNodeToStop() && isNeededBy("main");
     }
 
     /** The running node that holds it. */

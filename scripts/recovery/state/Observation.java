@@ -1,6 +1,7 @@
 package scripts.recovery.state;
 
 import account.Instance;
+import account.Snapshot;
 import account.Volume;
 
 import cluster.Clusters;
@@ -379,7 +380,10 @@ public record Observation(
 
     public boolean hasBackupSinceConfirmation(String etcd) {
         Instant known =
-                Instant.ofEpochMilli(record.confirmation().backups().getOrDefault(etcd, 0L));
+                Instant.ofEpochMilli(
+                        record.confirmation()
+                                .backups()
+                                .getOrDefault(etcd, record.confirmation().at()));
         return store(etcd).flatMap(BackupStore::newestAt).filter(known::isBefore).isPresent();
     }
 
@@ -434,10 +438,6 @@ public record Observation(
         return unreadVolumes().isEmpty();
     }
 
-    public boolean runsAllApiServers() {
-        return allNodes().stream().allMatch(Node::runsApiServer);
-    }
-
     /**
      * Whether an API server can write to main. One on a control-plane node uses only its own
      * member.
@@ -467,6 +467,17 @@ public record Observation(
 
     public boolean areApiServersReady() {
         return allNodes().stream().allMatch(Node::isApiServerReady);
+    }
+
+    /** Those that this recovery has started of these volumes, and that are worth waiting for. */
+    public List<Snapshot> pendingSnapshotsOf(List<String> volumes) {
+        return record.startedSets().stream()
+                .flatMap(set -> facts.snapshotsOfSet(set).stream())
+                .filter(each ->
+                        volumes.contains(each.volume())
+                                && each.isPending()
+                                && !record.isStalled(each))
+                .toList();
     }
 
     public Placement placement(String etcd) {

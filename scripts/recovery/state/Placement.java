@@ -89,15 +89,10 @@ public final class Placement {
         return leftOut;
     }
 
-    /** The zones of the absent members that are not left out. */
-    public List<String> zonesToLaunch() {
-        return absent().stream()
-                .filter(disk -> !leftOut.contains(disk))
-                .map(zonesOfAbsent::get)
-                .filter(zone -> !zone.isEmpty())
-                .distinct()
-                .sorted()
-                .toList();
+    /** Empty unless the member is absent, and is not left out. */
+    public Optional<String> zoneToLaunch(MemberDisk disk) {
+        return Optional.ofNullable(zonesOfAbsent.get(disk))
+                .filter(zone -> !zone.isEmpty() && !leftOut.contains(disk));
     }
 
     public Optional<FailedLaunch> failure(MemberDisk disk) {

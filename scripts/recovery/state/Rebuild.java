@@ -7,7 +7,6 @@ import sets.RecoveryPoint.Source;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * How one etcd cluster is rebuilt or repaired on the nodes, without restoring a quorum of volumes.
@@ -32,13 +31,13 @@ public record Rebuild(
     public enum Origin {
         /** Only in stored records: empty members have taken over the ids of lost ones. */
         SURVIVORS,
-        /** A snapshot that cannot be read becomes a member's volume, and is read there. */
+        /** Snapshots that cannot be read become the members' volumes, and are read there. */
         LONE_SNAPSHOT,
         SNAPSHOT_SET,
         S3_BACKUP,
         /** One member's database and WAL, or its WAL and the database of another copy. */
         MEMBER_FILES,
-        /** The cluster's own data is restored again, to bump its revision. */
+        /** Only in stored records: the cluster's own data, with a bumped revision. */
         RUNNING_CLUSTER,
         /** Members with unusable data are replaced, and get their data from the others. */
         QUORUM,
@@ -68,10 +67,6 @@ public record Rebuild(
         public boolean isInS3() {
             return location.startsWith("s3://");
         }
-    }
-
-    public static Rebuild bumping(String etcd) {
-        return keepingData(etcd, Origin.RUNNING_CLUSTER, List.of());
     }
 
     public static Rebuild keepingData(String etcd, Origin origin, List<String> damaged) {
@@ -142,7 +137,9 @@ public record Rebuild(
         return target.equals(Optional.of(data.name()));
     }
 
-    /** What the operator confirms. With the token, a confirmation does not apply a second time. */
+    /**
+     * Identifies it in a plan and in the record. With the token, it does not apply a second time.
+     */
     public String key() {
         return String.join(
                 " ",
@@ -154,30 +151,12 @@ public record Rebuild(
                 token);
     }
 
-    /** Empty unless this is the key of a rebuild of this etcd cluster. */
-    static Optional<Origin> originIn(String key, String etcd) {
-        List<String> fields = List.of(key.split(" ")).subList(0, 2);
-        return Stream.of(Origin.values())
-                .filter(origin -> fields.equals(List.of(etcd, origin.name())))
-                .findFirst();
-    }
-
-    /** Empty unless this is the key of a rebuild of this etcd cluster. */
-    static List<String> survivorsIn(String key, String etcd) {
-        if (originIn(key, etcd).isEmpty()) {
-            return List.of();
-        }
-        String members = key.substring(key.indexOf('[') + 1, key.indexOf(']'));
-        return members.isEmpty() ? List.of() : List.of(members.split(", "));
-    }
-
     Optional<Source> source() {
         return switch (origin) {
             case SURVIVORS, RUNNING_CLUSTER, QUORUM, COMPACTION, AGREEMENT, STAGED ->
                     Optional.empty();
             case MEMBER_FILES -> isFromTrashcan() ? source(Source.Kind.TRASHCAN) : Optional.empty();
-            case LONE_SNAPSHOT -> source(Source.Kind.SNAPSHOT);
-            case SNAPSHOT_SET ->
+            case LONE_SNAPSHOT, SNAPSHOT_SET ->
                     source(
                             data.name().equals(data.location())
                                     ? Source.Kind.SNAPSHOT

@@ -4,8 +4,6 @@ import account.Snapshot;
 
 import report.Problem;
 
-import sets.RecoveryPoint.DataLoss;
-
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -186,25 +184,8 @@ public final class RecoveryRecord {
 
     public void abandon(Rebuild rebuild) {
         of(rebuild.etcd()).forgetRebuild();
-        Set<String> others = new TreeSet<>(confirmation.rebuilds());
-        others.remove(rebuild.key());
-        confirmation = confirmation.withRebuilds(others);
-        copies.remove(rebuild.key());
-    }
 
-    /**
-     * The next plan keeps the same data by a switch. A second switch would not help a first one.
-     */
-    public void giveUpStart(String etcd, List<String> members, String why) {
-        EtcdRecord record = of(etcd);
-        if (record.begun().filter(begun -> !begun.keepsData()).isEmpty() && !record.hasNewIds()) {
-            DataLoss loss =
-                    record.rebuilt()
-                            .map(Rebuild::loss)
-                            .or(() -> record.restored().map(RestorePoint::loss))
-                            .orElse(DataLoss.NONE);
-            record.failed(new FailedRejoin(members, loss, why));
-        }
+        copies.remove(rebuild.key());
     }
 
     /** The finished rebuilds: first those that replaced data, then the repairs. */
@@ -291,9 +272,9 @@ public final class RecoveryRecord {
         retags.add(retag);
     }
 
-    /** etcd-manager was started or stopped on these nodes, so it will use the current tags. */
-    public void forgetRetags(List<String> nodes, List<String> names) {
-        retags.removeIf(retag -> nodes.contains(retag.node()) && names.contains(retag.etcd()));
+    /** etcd-manager was restarted, so it uses the current tags. */
+    public void forget(Retag done) {
+        retags.remove(done);
     }
 
     /** The snapshot sets from before its changes, oldest first. */

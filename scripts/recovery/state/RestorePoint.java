@@ -26,9 +26,4 @@ public record RestorePoint(
                 point.loss(),
                 point.revisionGoesBack());
     }
-
-    public boolean losesMoreThan(RestorePoint other) {
-        boolean isOlder = !source.equals(other.source) && at < other.at;
-        return loss.compareTo(other.loss) > 0 || isOlder;
-    }
 }

@@ -4,11 +4,9 @@ import account.Volume;
 
 import cluster.Facts;
 import cluster.PlannedChange;
-import cluster.PlannedChange.Action;
 
 import tags.EtcdTag;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,16 +47,17 @@ public record Retag(
                         manager));
     }
 
-    /** The changes that took effect, and whose etcd-manager has not restarted since. */
-    public static List<PlannedChange> unread(List<Retag> retags, Facts facts, List<Node> nodes) {
-        List<PlannedChange> changes = new ArrayList<>();
-        for (Retag retag : retags) {
-            boolean isApplied = facts.volume(retag.volume).filter(retag::isAppliedTo).isPresent();
-            if (isApplied && nodes.stream().anyMatch(retag::hasSameManager)) {
-                changes.add(retag.change());
-            }
-        }
-        return changes;
+    /** Whether it has renamed the member, and its etcd-manager has not restarted since. */
+    public boolean isUnread(Observation now) {
+        return !manager.isEmpty()
+                && !after.isEmpty()
+                && now.facts().volume(volume).filter(this::isAppliedTo).isPresent()
+                && now.nodes().stream().anyMatch(this::hasSameManager)
+                && !EtcdTag.identity(after.get(EtcdTag.key(etcd)))
+                        .equals(
+                                EtcdTag.identity(
+                                        before.getOrDefault(
+                                                EtcdTag.key(etcd), after.get(EtcdTag.key(etcd)))));
     }
 
     private boolean isAppliedTo(Volume current) {
@@ -69,10 +68,5 @@ public record Retag(
     private boolean hasSameManager(Node current) {
         return current.id().equals(node)
                 && current.member(etcd).manager().orElse("").equals(manager);
-    }
-
-    private PlannedChange change() {
-        Action action = after.isEmpty() ? Action.UNTAG : Action.TAG;
-        return new PlannedChange(action, volume, volume, etcd, "", "", before, after);
     }
 }

@@ -31,6 +31,22 @@ public record Switchover(
         return new Switchover(now.etcd(etcd), data, now.disks(etcd), now.placement(etcd));
     }
 
+    /** Empty if the staged data, if any, is that of another rebuild. */
+    public static Optional<Switchover> of(Rebuild rebuild, Observation now) {
+        return now.record()
+                .of(rebuild.etcd())
+                .begun()
+                .filter(begun -> begun.key().equals(rebuild.key()))
+                .flatMap(_ -> of(rebuild.etcd(), now));
+    }
+
+    public static boolean mustBeStaged(Rebuild rebuild, Observation now) {
+        return rebuild.restoresBackup()
+                && of(rebuild, now)
+                        .filter(staged -> staged.isDecided() || staged.isStagedEverywhere())
+                        .isEmpty();
+    }
+
     /** A switch that the volumes show by themselves. */
     public static Optional<StagedData> shownBy(List<MemberDisk> disks) {
         return disks.stream()

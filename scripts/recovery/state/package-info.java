@@ -13,7 +13,6 @@
 //SOURCES EtcdRecord.java
 //SOURCES EtcdStatus.java
 //SOURCES EtcdVersions.java
-//SOURCES ExpectedData.java
 //SOURCES FailedLaunch.java
 //SOURCES FailedRejoin.java
 //SOURCES FailedVolume.java

@@ -22,10 +22,8 @@ import restore.Rollback;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Doubt;
-import scripts.recovery.plan.Expectations;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Selection;
-import scripts.recovery.plan.Strategy;
 import scripts.recovery.run.Preflight;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;
@@ -41,8 +39,6 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.VolumeUsers;
 
 import sets.RecoveryPoint;
-
-import steps.RecoverySteps;
 
 import tags.ProblemCode;
 
@@ -63,7 +59,6 @@ public record Advice(
         RecoveryRun run,
         Report report,
         CommandLines commands,
-        RecoverySteps steps,
         AwsErrors awsErrors,
         List<String> store,
         Console console) {
@@ -97,8 +92,7 @@ public record Advice(
         suggestConfirmation();
         suggestBestCopies();
         if (hasDoubt(ProblemCode.CLUSTER_RESET) && !run.now().serves("main")
-                || Expectations.missed("main", run.now()).isPresent()
-                        && run.plan().strategy().hasRebuilds()) {
+                || run.plan().strategy().replacesStaleQuorum("main", run.now())) {
             suggestSurvivors();
         }
         offerAbort();
@@ -372,7 +366,7 @@ public record Advice(
     private boolean isUnexplained(String etcd) {
         RecoveryPlan plan = run.plan();
         List<MemberHealth.Finding> found = plan.causes().of(etcd);
-        boolean isDown = !run.now().serves(etcd) && plan.strategy().rebuild(etcd).isEmpty();
+        boolean isDown = !run.now().serves(etcd) && !plan.strategy().switches(etcd);
         if (found.isEmpty()) {
             return isDown && !plan.hasWork();
         }
@@ -468,9 +462,10 @@ public record Advice(
     }
 
     private void suggestDecision() {
-        Strategy strategy = run.plan().strategy();
-        report.next(steps.line(strategy.volumeSteps().get(0), cluster(), store));
-        strategy.onVolumes().aid().ifPresent(aid -> report.next(steps.line(aid, cluster(), store)));
+        report.next(
+                commands.of(
+                        List.of("verify-quorum-volumes", "--cluster", cluster(), "--inspect"),
+                        store));
     }
 
     private void suggestRollback() {
@@ -506,7 +501,7 @@ public record Advice(
             return again;
         }
         Optional<String> ofCause =
-                causes.runbook(console.env()).filter(any -> run.plan().keys().isEmpty());
+                causes.runbook(console.env()).filter(any -> !run.plan().rebuildsOrRepairs());
         Optional<Check> failed = run.checks().stream().filter(Check::preventsRecovery).findFirst();
         if (ofCause.isPresent() || failed.isPresent()) {
             return ofCause.orElseGet(() -> remedy(failed.get()));

@@ -142,9 +142,19 @@ record CopiesView(RecoveryPlan plan) {
         if (!lost.isEmpty()) {
             return Optional.of("Possible. Later writes may be in " + String.join(", ", lost) + ".");
         }
-        return plan.copies().has(etcd, ListedCopy.Standing.PENDING)
-                ? Optional.of("Unknown until all copies are compared. The newest one is used.")
-                : Optional.empty();
+        String kept =
+                plan.strategy().selections().stream()
+                        .filter(each -> each.ranking().etcd().equals(etcd))
+                        .flatMap(each -> each.used().stream())
+                        .map(copy ->
+                                "It keeps "
+                                        + (copy.is(DataCopy.Kind.MEMBER) ? "" : "the ")
+                                        + copy.description()
+                                        + ", unless another is newer.")
+                        .findFirst()
+                        .orElse("The newest one is used.");
+        return Optional.of("Unknown until all copies are compared. " + kept)
+                .filter(_ -> plan.copies().has(etcd, ListedCopy.Standing.PENDING));
     }
 
     /** A volume and its snapshots take one row. */

@@ -14,8 +14,6 @@ import scripts.recovery.plan.Stakes;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Halt;
 
-import steps.RecoverySteps;
-
 import store.BackupStores;
 
 import tags.ProblemCode;
@@ -32,7 +30,7 @@ import java.util.Optional;
 public final class Dialogue {
     private final Context ops;
     private final RecoveryRun recovery;
-    private final BackupStores stores;
+
     private final boolean showsTable;
     private final Advice advice;
     private Optional<Foreseen> stoppedBy = Optional.empty();
@@ -41,14 +39,13 @@ public final class Dialogue {
     public Dialogue(Context ops, RecoveryRun recovery, BackupStores stores, boolean showsTable) {
         this.ops = ops;
         this.recovery = recovery;
-        this.stores = stores;
+
         this.showsTable = showsTable;
         advice =
                 new Advice(
                         recovery,
                         ops.report(),
                         ops.commands(),
-                        new RecoverySteps(ops),
                         ops.awsErrors(),
                         stores.again(),
                         ops.console());
@@ -98,7 +95,7 @@ public final class Dialogue {
     }
 
     private void describe(EtcdReport report) {
-        new RecoverReport(recovery).describe(report, new RecoverySteps(ops), stores.again());
+        new RecoverReport(recovery).describe(report, ops.commands());
     }
 
     /** Whether the table says why the run has stopped, on the terminal that shows stderr too. */

@@ -2,7 +2,6 @@ package scripts.recovery.view;
 
 import cluster.EtcdCluster;
 import cluster.VolumeHealth;
-import cluster.VolumeSummary;
 
 import command.CommandLines;
 
@@ -32,8 +31,6 @@ import scripts.recovery.state.Salvage;
 
 import sets.RecoveryPoint;
 
-import steps.RecoverySteps;
-
 import store.BackupStore;
 
 import tags.ProblemCode;
@@ -53,12 +50,9 @@ import java.util.OptionalLong;
 
 /** Puts a run into the report: the fields that all commands share, and those of recover alone. */
 public record RecoverReport(RecoveryRun run) {
-    /**
-     * @param store the options that name the state store again
-     */
-    public void describe(EtcdReport report, RecoverySteps steps, List<String> store) {
+    public void describe(EtcdReport report, CommandLines commands) {
         RecoveryPlan plan = run.plan();
-        Observation now = plan.now();
+        Observation now = run.now();
         Strategy strategy = plan.strategy();
         report.status().add(now.etcds());
         for (BackupStore backups : now.stores()) {
@@ -74,9 +68,7 @@ public record RecoverReport(RecoveryRun run) {
                     .loss(etcd)
                     .ifPresent(loss -> report.recovery().otherCopies(etcd, loss));
         }
-        List<VolumeSummary> volumes = strategy.onVolumes().inQuestion();
-        report.recovery()
-                .addSteps(steps.describe(strategy.volumeSteps(), volumes, now.cluster(), store));
+
         report.changes().replace(run.changes());
         if (plan.hasWork()) {
             report.changes().planId(plan.id());
@@ -106,14 +98,14 @@ public record RecoverReport(RecoveryRun run) {
                                 Reason.Code.IMPAIRED,
                                 failed.id(),
                                 "EBS has disabled its I/O. Enable that first, and run recover again. The volume may still have all its data.",
-                                enablingIo(failed, steps.commands())));
+                                enablingIo(failed, commands)));
             } else if (now.facts().health(failed.volume()) == VolumeHealth.HANGS) {
                 report.add(
                         Problem.warning(
                                 Reason.Code.IMPAIRED,
                                 failed.id(),
                                 "EBS reports disabled I/O up to five minutes late. If the hang has just begun, try this before you stop the node.",
-                                enablingIo(failed, steps.commands())));
+                                enablingIo(failed, commands)));
             }
         }
         run.checks().forEach(check -> check.problems().forEach(report::add));
@@ -121,9 +113,7 @@ public record RecoverReport(RecoveryRun run) {
         new FallbackView(plan).problems().forEach(report::add);
         strategy.notes().forEach(report::add);
         plan.revisions().warnings().forEach(report::add);
-        strategy.changes().stream()
-                .flatMap(change -> change.proposal().restore().stream())
-                .forEach(restore -> restore.differingSettings().forEach(report::add));
+
         run.firstPlan().inheritedTags().forEach(report::add);
         now.record().followUps().forEach(report::add);
         if (run.isApplying()) {

@@ -17,11 +17,13 @@ import report.Tone;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Action;
+import scripts.recovery.plan.Members;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
@@ -141,9 +143,12 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         DoubtView doubtView = new DoubtView(plan);
         boolean canConfirm = showsPlan() && !isRefused;
         blocks.addAll(doubtView.blocks(canConfirm));
+        if (showsPlan()) {
+            plan.down().forEach(etcd -> lostVolumes(etcd).ifPresent(blocks::add));
+        }
         blocks.addAll(
                 causeView.blocks(
-                        !plan.keys().isEmpty() && canConfirm,
+                        plan.rebuildsOrRepairs() && canConfirm,
                         next,
                         hasStopped(report) ? "Advice" : "Next"));
         if (showsPlan()) {
@@ -169,6 +174,23 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
             blocks.addAll(logLines());
         }
         return blocks;
+    }
+
+    /** No node reports this cause, because it has nothing to start. */
+    private Optional<Rows> lostVolumes(String etcd) {
+        Members members = new Members(etcd, run.now());
+        List<String> lost = new ArrayList<>();
+        for (MemberDisk disk : run.now().disks(etcd, members::isEmpty)) {
+            lost.add(
+                    disk.member()
+                            + (disk.is(MemberDisk.Kind.MISSING)
+                                    ? " has no volume"
+                                    : " has a blank volume"));
+        }
+        return Optional.of(
+                        labelled(
+                                "Cause", etcd + " has no quorum: " + String.join(", ", lost) + "."))
+                .filter(_ -> !lost.isEmpty() && !run.now().serves(etcd));
     }
 
     /** Those that no other block shows. */
@@ -209,12 +231,12 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         if (run.plan().fallback().isPresent()) {
             return "None if the remount works. Otherwise the newest copy is used.";
         }
-        if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().strategy().endsWithQuestion()) {
+        if (run.plan().has(Action.REMOUNT_FAILED) && !run.plan().isFirstPart()) {
             return "None. If a remount fails, you are asked before a copy is given up.";
         }
-        return run.plan().strategy().endsWithQuestion()
-                ? "Unknown. It depends on your decision."
-                : "None. These steps do not restore snapshots.";
+        return run.plan().isFirstPart()
+                ? "None in these steps. Another plan follows them."
+                : "None. The members keep their data.";
     }
 
     /** For each etcd cluster, its volumes and what etcd says on each node. */
