@@ -64,6 +64,8 @@ class OtherMethodTest extends ModelFixture {
         Harness.Ran failed = confirm().mustEnd("partial", 21);
         assertTrue(failed.err().contains("failed (wait for a leader"), failed.shown());
         String offered = failed.next().toString().replaceFirst(".*--to (vol-\\w+).*", "$1");
+        assertTrue(offered.startsWith("vol-"), failed.shown());
+
         confirm("--to", offered).mustEnd("done", 0);
         assertEquals(Combination.keys(Combination.ALL), outage.main().keys().subList(0, 7));
     }

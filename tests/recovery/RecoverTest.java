@@ -429,7 +429,7 @@ class RecoverTest extends RecoverFixture {
 
         List<String> shown =
                 recover("--yes").errLines().stream()
-                        .filter(line -> line.matches("(Step \\d+/10|Ready) .*"))
+                        .filter(line -> line.matches("(Step \\d+/12|Ready) .*"))
                         .map(line -> line.replaceFirst(".*?] +", ""))
                         .toList();
         assertEquals(expected, shown);

@@ -367,13 +367,16 @@ class ReleasedRecoveriesTest extends RebuildFixture {
 
     @Tag("ci")
     @Test
-    void a_restore_of_volumes_is_aborted_if_a_switch_does_not_fit() throws IOException {
+    void a_restore_of_volumes_is_finished_once_a_switch_fits() throws IOException {
         RecordedState state = loadRecord("8625c4a7-restore-volumes", 12);
+        String[] command = JSON.treeToValue(state.latest("command"), String[].class);
+        long free = nodes.volumes.freeKib;
         nodes.volumes.freeKib = 1000;
-        Harness.Ran stopped = recover(JSON.treeToValue(state.latest("command"), String[].class));
-        assertTrue(stopped.mustEnd("partial", 21).err().contains("MiB free"), stopped.shown());
-        recover(confirming("--abort")).mustEnd("done", 0);
-        assertEquals(ALL_KEYS, disk(main("a")).keys());
+        assertTrue(recover(command).mustEnd("partial", 21).err().contains("MiB free"));
+
+        nodes.volumes.freeKib = free;
+        recover(command).mustEnd("done", 0);
+        assertNoKeyLost("main");
     }
 
     @Tag("ci")

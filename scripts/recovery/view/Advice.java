@@ -310,17 +310,19 @@ public record Advice(
 
     /** The same wait fails again for as long as its members cannot start. */
     private void suggestRemovingCause() {
-        boolean hasWaited =
-                !run.taken().isEmpty()
-                        && run.taken().getLast().step().action() == Action.AWAIT_LEADER;
         run.plan().causes().findings().stream()
                 .map(MemberHealth.Finding::cause)
-                .filter(cause -> hasWaited && !cause.isRepairable() && !cause.isUnknown())
+                .filter(cause -> hasAwaitedLeader() && !cause.isRepairable() && !cause.isUnknown())
                 .findFirst()
                 .ifPresent(cause ->
                         report.next(
                                 Launcher.readLine(
                                         cause.runbook(), cause.heading(), console.env())));
+    }
+
+    private boolean hasAwaitedLeader() {
+        return !run.taken().isEmpty()
+                && run.taken().getLast().step().action() == Action.AWAIT_LEADER;
     }
 
     /** If the copy after --to is unusable, the way on is another one. */
@@ -365,7 +367,10 @@ public record Advice(
 
     private boolean isUnexplained(String etcd) {
         RecoveryPlan plan = run.plan();
-        List<MemberHealth.Finding> found = plan.causes().of(etcd);
+        // A plan leaves out what may only follow from the lost quorum, until an election has
+        // failed.
+        List<MemberHealth.Finding> found =
+                (hasAwaitedLeader() ? Causes.in(run.now()) : plan.causes()).of(etcd);
         boolean isDown = !run.now().serves(etcd) && !plan.strategy().switches(etcd);
         if (found.isEmpty()) {
             return isDown && !plan.hasWork();
