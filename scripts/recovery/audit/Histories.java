@@ -154,22 +154,6 @@ public final class Histories {
                 .isPresent();
     }
 
-    /** Whether all surviving volumes came after this copy, and somebody has chosen their data. */
-    public boolean isRestoredOver(DataCopy copy) {
-        return copies.stream()
-                .filter(each -> each.is(DataCopy.Kind.MEMBER) && isCurrent(each))
-                .allMatch(survivor ->
-                        hasServed(survivor)
-                                && survivor.volume()
-                                        .orElseThrow()
-                                        .createdAt()
-                                        .isAfter(copy.seenAt()));
-    }
-
-    private boolean hasServed(DataCopy copy) {
-        return copy.volume().filter(this::mayBeSpare).isEmpty();
-    }
-
     /**
      * Whether somebody has created it from a snapshot without our confirmation, and it may never
      * have served. etcd-manager takes a backup as soon as its members are up.

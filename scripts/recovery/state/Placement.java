@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Which members of an etcd cluster have a node, can still get one, or must be left out. */
 public final class Placement {
     private final Observation now;
-    private final Map<MemberDisk, Node> nodesOfPresent = new LinkedHashMap<>();
+    private final List<MemberDisk> present = new ArrayList<>();
     private final Map<MemberDisk, String> zonesOfAbsent = new LinkedHashMap<>();
     private final List<MemberDisk> leftOut = new ArrayList<>();
 
@@ -33,7 +33,7 @@ public final class Placement {
             Optional<Node> node =
                     isFree ? take(waiting, zone) : disk.volume().flatMap(now::holderOf);
             if (node.isPresent()) {
-                nodesOfPresent.put(disk, node.get());
+                present.add(disk);
             } else {
                 zonesOfAbsent.put(disk, zone);
             }
@@ -72,12 +72,7 @@ public final class Placement {
 
     /** The members whose volume a running node holds or is waiting for. */
     public List<MemberDisk> present() {
-        return List.copyOf(nodesOfPresent.keySet());
-    }
-
-    /** Empty if the member is absent. */
-    public Optional<Node> nodeOf(MemberDisk disk) {
-        return Optional.ofNullable(nodesOfPresent.get(disk));
+        return List.copyOf(present);
     }
 
     public List<MemberDisk> absent() {
