@@ -78,7 +78,10 @@ public record RecordSearch(Observer observer, EvidenceFolders folders) {
             boolean wasDown =
                     given.points().containsKey(etcd)
                             || record.restored().isPresent()
-                            || !record.floor().isEmpty() && record.begun().isEmpty();
+                            || !record.floor().isEmpty()
+                                    && record.begun().isEmpty()
+                                    && !record.hasFailedVolume()
+                                    && !record.isStopped();
             if (wasDown
                     && isLater
                     && !now.serves(etcd)

@@ -1,15 +1,19 @@
 package scripts.recovery.plan;
 
+import account.Volume;
+
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Placement;
 import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.Switchover;
 
 import tags.Reason;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,12 +43,21 @@ public final class Survivors {
                     disk.is(Kind.UNMOUNTED)
                             && !now.facts().isBlank(disk.volumeId())
                             && !wasEmptyAtStaging(disk, now.record().of(etcd))
+                            && !isNewAndEmpty(disk.volume().orElseThrow(), etcd, now.record())
                             && (!looksBlank || staysUnmounted);
             if (disk.is(Kind.MEMBER) || mayHaveData) {
                 survivors.add(disk);
             }
         }
         return survivors;
+    }
+
+    /** Whether this recovery has created it, and has had no data for it yet. */
+    private static boolean isNewAndEmpty(Volume volume, String etcd, RecoveryRecord record) {
+        return volume.isMadeEmpty()
+                && !volume.createdAt().isBefore(record.startedAt().truncatedTo(ChronoUnit.SECONDS))
+                && !record.of(etcd).floor().isEmpty()
+                && record.of(etcd).staged().isEmpty();
     }
 
     private static boolean wasEmptyAtStaging(MemberDisk disk, EtcdRecord record) {
