@@ -83,7 +83,15 @@ record Warnings(Inventory inventory, Kept kept) {
             return unread(item, name, question + copy.flaw());
         }
         if (kept.is(Kept.Basis.MEMBERS)) {
-            return comparedLater(item, question + "It is compared before the API servers start.");
+            // A quorum shows its revision, even if the WAL of its members cannot be read.
+            boolean isAhead =
+                    inventory.now().serves(etcd())
+                            && copy.revision()
+                                    > inventory.now().revision(etcd()).orElse(Long.MAX_VALUE);
+            return isAhead
+                    ? ahead(copy)
+                    : comparedLater(
+                            item, question + "It is compared before the API servers start.");
         }
         return unread(item, name, question + kept.source().map(DataCopy::flaw).orElse(""))
                 .because(ListedCopy.Obstacle.NOT_YET)
