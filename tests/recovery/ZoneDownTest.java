@@ -81,6 +81,12 @@ class ZoneDownTest extends RecoverFixture {
                 .orElseThrow();
     }
 
+    private String offerAfterRecover() {
+        Harness.Ran refused = recover("--yes").mustEnd("refused", 20);
+        assertTrue(refused.errors().contains("DECISION_NEEDED"), refused.shown());
+        return offerOf(harness().paste(refused.next().getFirst()).next().getFirst());
+    }
+
     /** What stop_etcd leaves behind. */
     private void detachSurvivors() {
         for (String etcd : SimulatedNodes.ETCDS) {
@@ -121,10 +127,7 @@ class ZoneDownTest extends RecoverFixture {
         startAfterMove();
         failSnapshots(stranded());
 
-        Harness.Ran stopped = recover(confirming()).mustEnd("partial", 21);
-
-        assertLeadsToQuorum(offerOf(stopped.next().get(0)));
-        assertTrue(stopped.err().contains("Error: EC2 did not snapshot "), stopped.err());
+        assertLeadsToQuorum(offerAfterRecover());
     }
 
     @Test
@@ -133,7 +136,7 @@ class ZoneDownTest extends RecoverFixture {
         VolumeFailure.Snapshot answer = VolumeFailure.Snapshot.UNAVAILABLE;
         account.cloud().newSnapshots(new NewSnapshots(Duration.ZERO, answer, false));
 
-        String offer = offerOf(recover(confirming()).next().get(0));
+        String offer = offerAfterRecover();
 
         assertFalse(offer.contains(main("a")), offer);
         assertTrue(stranded().stream().allMatch(offer::contains), offer);

@@ -50,22 +50,49 @@ record VolumeSupply(Actions actions, Map<String, List<String>> members) {
                     .filter(each -> each.origin() == Rebuild.Origin.LONE_SNAPSHOT)
                     .ifPresent(actions.record().of(etcd)::begin);
             if (needed(etcd).mustDetach()) {
+                // This detaches the other volumes too, so they must be mounted again.
+                members.get(etcd)
+                        .addAll(
+                                MemberDisk.names(
+                                        now().disks(
+                                                        etcd,
+                                                        disk ->
+                                                                disk.node().isPresent()
+                                                                        && !members.get(etcd)
+                                                                                .contains(
+                                                                                        disk
+                                                                                                .member()))));
                 actions.programs().stopAndDetach(etcd, now().nodeIds());
                 actions.seen().recheck();
             }
         }
-        // Empty volumes take their settings from a restored one, so that comes first.
-        for (Proposal.Kind kind : List.of(Proposal.Kind.RESTORE, Proposal.Kind.CREATE_EMPTY)) {
-            List<Proposal> due =
-                    members.keySet().stream()
-                            .flatMap(etcd -> needed(etcd).proposals(disks(etcd)).stream())
-                            .filter(proposal -> proposal.kind() == kind)
-                            .toList();
-            if (!due.isEmpty()) {
-                actions.volumes().create(due);
-                actions.seen().recheck();
-                members.keySet().forEach(etcd -> actions.record().of(etcd).noteLoneSnapshot(now()));
+        // Empty volumes take their settings from a restored one, so those come first. Each may
+        // retire
+        // a blank volume, which another restore of the same etcd cluster would take for an
+        // interruption.
+        for (String etcd : members.keySet()) {
+            for (String member : members.get(etcd)) {
+                create(
+                        Proposal.Kind.RESTORE,
+                        needed(etcd)
+                                .proposals(
+                                        now().disks(etcd, disk -> disk.member().equals(member))));
             }
+        }
+        create(
+                Proposal.Kind.CREATE_EMPTY,
+                members.keySet().stream()
+                        .flatMap(etcd -> needed(etcd).proposals(disks(etcd)).stream())
+                        .toList());
+    }
+
+    private void create(Proposal.Kind kind, List<Proposal> proposals) throws Halt {
+        List<Proposal> due =
+                proposals.stream().filter(proposal -> proposal.kind() == kind).toList();
+        if (!due.isEmpty()) {
+            actions.volumes().create(due);
+            actions.seen().recheck();
+            members.keySet().forEach(etcd -> actions.record().of(etcd).noteLoneSnapshot(now()));
         }
     }
 
