@@ -5,6 +5,7 @@ import cluster.CommandWords;
 import report.Problem;
 
 import scripts.recovery.state.DataCopy;
+import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 
@@ -83,12 +84,8 @@ record Warnings(Inventory inventory, Kept kept) {
             return unread(item, name, question + copy.flaw());
         }
         if (kept.is(Kept.Basis.MEMBERS)) {
-            // A quorum shows its revision, even if the WAL of its members cannot be read.
-            boolean isAhead =
-                    inventory.now().serves(etcd())
-                            && copy.revision()
-                                    > inventory.now().revision(etcd()).orElse(Long.MAX_VALUE);
-            return isAhead
+
+            return isAboveQuorum(copy)
                     ? ahead(copy)
                     : comparedLater(
                             item, question + "It is compared before the API servers start.");
@@ -96,6 +93,20 @@ record Warnings(Inventory inventory, Kept kept) {
         return unread(item, name, question + kept.source().map(DataCopy::flaw).orElse(""))
                 .because(ListedCopy.Obstacle.NOT_YET)
                 .pending(Optional.empty());
+    }
+
+    /**
+     * A quorum shows its revision, even if the WAL of its members cannot be read. A member that is
+     * still to be remounted may have more than both.
+     */
+    private boolean isAboveQuorum(DataCopy copy) {
+        Observation now = inventory.now();
+        boolean awaitsMount =
+                now.disks(etcd(), disk -> disk.is(MemberDisk.Kind.UNMOUNTED)).stream()
+                        .anyMatch(disk -> kept.names().contains(disk.volumeId()));
+        return now.serves(etcd())
+                && !awaitsMount
+                && copy.revision() > now.revision(etcd()).orElse(Long.MAX_VALUE);
     }
 
     ListedCopy untried(Item item) {

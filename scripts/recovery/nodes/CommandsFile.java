@@ -4,6 +4,8 @@ import output.Launcher;
 
 import process.Stop;
 
+import scripts.recovery.nodes.NodeCommands.Exit;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,4 @@
 //SOURCES Answers.java
-//FILES runbooks/commands.sh=../../../runbooks/commands.sh
-//FILES runbooks/on-a-node.sh=../../../runbooks/on-a-node.sh
 //SOURCES ClusterShell.java
 //SOURCES CommandsFile.java
 //SOURCES EtcdJson.java
@@ -16,6 +14,8 @@
 //SOURCES NodeQueries.java
 //SOURCES StrayParser.java
 //SOURCES VolumeParser.java
+//FILES runbooks/commands.sh=../../../runbooks/commands.sh
+//FILES runbooks/on-a-node.sh=../../../runbooks/on-a-node.sh
 
 /** Typed calls to the functions of {@code runbooks/commands.sh}. */
 package scripts.recovery.nodes;
