@@ -6,7 +6,7 @@
 //SOURCES SnapshotAll.java
 //SOURCES ../lib/data/package-info.java
 //SOURCES ../lib/etcd/package-info.java
-//SOURCES recovery/audit/package-info.java
+//SOURCES recovery/copies/package-info.java
 //SOURCES recovery/nodes/package-info.java
 //SOURCES recovery/observe/package-info.java
 //SOURCES recovery/plan/package-info.java
@@ -36,12 +36,12 @@ import picocli.CommandLine.Option;
 
 import report.Outcome;
 
+import scripts.recovery.copies.Request;
 import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.CommandsFile;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.observe.Subject;
-import scripts.recovery.plan.Request;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.run.RecoveryRun.Result;
 import scripts.recovery.state.Check;

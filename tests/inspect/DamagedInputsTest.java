@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import restoretest.RestoreTestRunner;
 
+import scripts.recovery.copies.Readings;
 import scripts.recovery.observe.Salvaging;
-import scripts.recovery.plan.Readings;
 
 import support.Harness;
 import support.Processes;

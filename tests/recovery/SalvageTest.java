@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import scripts.recovery.copies.Readings;
 import scripts.recovery.observe.Salvaging;
-import scripts.recovery.plan.Readings;
 
 import support.Await;
 import support.Checkout;

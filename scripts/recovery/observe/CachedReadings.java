@@ -14,9 +14,9 @@ import image.Log;
 import image.Revisions;
 import image.Revisions.Revision;
 
+import scripts.recovery.copies.Readings;
+import scripts.recovery.copies.RebuildSources;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.Readings;
-import scripts.recovery.plan.RebuildSources;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.plan.Stakes;
 import scripts.recovery.state.Halt;

@@ -7,8 +7,8 @@ import data.KeyChanges.Change;
 import data.KeyDigest;
 import data.UnappliedWrites;
 
-import scripts.recovery.plan.Readings;
-import scripts.recovery.plan.RebuildSources;
+import scripts.recovery.copies.Readings;
+import scripts.recovery.copies.RebuildSources;
 import scripts.recovery.plan.Stakes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;

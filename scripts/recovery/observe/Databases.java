@@ -18,7 +18,7 @@ import image.SnapshotReader;
 
 import output.Console;
 
-import scripts.recovery.plan.Readings;
+import scripts.recovery.copies.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.UnusableCopy;

@@ -5,9 +5,9 @@ import data.MemberFiles;
 import image.DatabaseFile;
 import image.Flaw;
 
+import scripts.recovery.copies.Readings;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.nodes.NodeQueries.Part;
-import scripts.recovery.plan.Readings;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;

@@ -7,7 +7,6 @@ import cluster.Verdict;
 
 import restore.RecoveryPoints;
 
-import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.MemberDisk;
@@ -15,6 +14,7 @@ import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord;
 import scripts.recovery.state.StagedData;
+import scripts.recovery.state.Survivors;
 import scripts.recovery.state.Switchover;
 
 import store.BackupStore;

@@ -13,7 +13,7 @@ import image.Flaw;
 import image.PackedDatabase;
 import image.Revisions;
 
-import scripts.recovery.plan.Readings;
+import scripts.recovery.copies.Readings;
 import scripts.recovery.state.LocalCopy;
 
 import store.BackupFiles;

@@ -5,8 +5,8 @@ import account.Snapshot;
 import image.Inspected;
 import image.Member;
 
+import scripts.recovery.copies.Readings;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.plan.Readings;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Lead;

@@ -2,7 +2,8 @@ package scripts.recovery.plan;
 
 import report.Problem;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;

@@ -4,9 +4,14 @@ import account.Snapshot;
 
 import history.Position;
 
-import scripts.recovery.audit.Inventory;
+import scripts.recovery.copies.Inventory;
+import scripts.recovery.copies.Ranking;
+import scripts.recovery.copies.RebuildSources;
+import scripts.recovery.copies.Selection;
+import scripts.recovery.copies.Undo;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 

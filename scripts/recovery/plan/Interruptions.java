@@ -5,6 +5,7 @@ import account.Volume;
 import scripts.recovery.state.Commits;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 

@@ -2,10 +2,20 @@ package scripts.recovery.plan;
 
 import report.Problem;
 
-import scripts.recovery.audit.CopyList;
-import scripts.recovery.audit.Knowledge;
-import scripts.recovery.audit.ListedCopy;
-import scripts.recovery.audit.UnreadVolumes;
+import scripts.recovery.copies.Audit;
+import scripts.recovery.copies.Choice;
+import scripts.recovery.copies.Choices;
+import scripts.recovery.copies.CopyList;
+import scripts.recovery.copies.DataDoubts;
+import scripts.recovery.copies.Doubt;
+import scripts.recovery.copies.GoBacks;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Notes;
+import scripts.recovery.copies.Readings;
+import scripts.recovery.copies.RebuildSources;
+import scripts.recovery.copies.Request;
+import scripts.recovery.copies.Undo;
+import scripts.recovery.copies.UnreadVolumes;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
@@ -133,8 +143,7 @@ public record Plans(Request request, Readings readings) {
         CopyList copies = CopyList.NONE;
         for (String etcd : then.etcdNames()) {
             Choice choice = all.of(etcd, RevisionBumps.isOwed(etcd, then));
-            CopyList listed =
-                    CopyList.NONE.plus(new Examination(sources(), then, choice).list(then));
+            CopyList listed = CopyList.NONE.plus(Audit.of(choice, sources(), then, then));
             if (listed.isBackupAhead(etcd)
                     && choice.selection().isPresent()
                     && choice.rebuild().isEmpty()) {
@@ -142,9 +151,7 @@ public record Plans(Request request, Readings readings) {
             }
             if (repairs.mayRetireVolumeOf(etcd)) {
                 // Once a volume is retired, it would count as given up.
-                listed =
-                        listed.plus(
-                                new Examination(sources(), repairs.remounted(), choice).list(then));
+                listed = listed.plus(Audit.of(choice, sources(), repairs.remounted(), then));
             }
             copies = copies.plus(listed.all());
             notes.addAll(new Notes(sources(), then).of(choice));
@@ -156,12 +163,12 @@ public record Plans(Request request, Readings readings) {
 
     /** The choices are those of the state after the repairs, in which no volume has failed. */
     private List<ListedCopy> atRisk(VolumeRepairs repairs, Strategy strategy) {
-        Knowledge known = sources().knowledge(List.of(), List.of(), repairs.now());
+
         List<ListedCopy> copies = new ArrayList<>();
         for (FailedVolume volume : repairs.failed()) {
             boolean isGoBack = strategy.plans(volume.etcd(), Rebuild::isGoBack);
             copies.addAll(
-                    new UnreadVolumes(volume.etcd(), repairs.now(), known)
+                    new UnreadVolumes(volume.etcd(), repairs.now(), readings)
                             .ofRepair(volume, isGoBack));
         }
         return copies;

@@ -2,18 +2,25 @@ package scripts.recovery.plan;
 
 import cluster.Plan;
 
+import image.ClusterIdentity;
+
 import report.Problem;
 
 import restore.InheritedTags;
 
-import scripts.recovery.audit.CopyList;
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.CopyList;
+import scripts.recovery.copies.Doubt;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.RebuildVolumes;
+import scripts.recovery.copies.Reset;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
@@ -179,22 +186,23 @@ public record RecoveryPlan(
      */
     public boolean settlesOlderCopies() {
         boolean isChosen =
-                strategy.switches(Reset.ETCD)
-                        || now().disks(Reset.ETCD).stream()
+                strategy.switches(ClusterIdentity.ETCD)
+                        || now().disks(ClusterIdentity.ETCD).stream()
                                 .anyMatch(disk -> disk.hasChosen(disk.token()));
         boolean isNamed =
-                copies().has(Reset.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
+                copies().has(ClusterIdentity.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
                         || Reset.isConfirmed(now());
         return isNamed && !isChosen && strategy.doubts().isEmpty();
     }
 
     /** Whether --to names a member whose data a reset has left. */
     public boolean keepsDataOfReset() {
-        List<String> replaced = now().trashed(Reset.ETCD).stream().map(Trashed::token).toList();
+        List<String> replaced =
+                now().trashed(ClusterIdentity.ETCD).stream().map(Trashed::token).toList();
         return strategy.doubts().stream()
                         .anyMatch(doubt -> doubt.code() == ProblemCode.CLUSTER_RESET)
                 && strategy.plans(
-                        Reset.ETCD,
+                        ClusterIdentity.ETCD,
                         each ->
                                 each.isGoBack()
                                         && each.origin() == Rebuild.Origin.MEMBER_FILES

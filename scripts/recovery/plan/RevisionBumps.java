@@ -2,6 +2,9 @@ package scripts.recovery.plan;
 
 import report.Problem;
 
+import scripts.recovery.copies.Ranking;
+import scripts.recovery.copies.Readings;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.EtcdRecord.BackupLead;
@@ -92,14 +95,10 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
         return strategy.rebuild(etcd)
                 .filter(rebuild -> !isFromRestoredVolume(rebuild, now))
                 .flatMap(rebuild -> {
-                    boolean isBegun =
-                            record(etcd)
-                                    .begun()
-                                    .map(Rebuild::key)
-                                    .equals(Optional.of(rebuild.key()));
                     boolean isCurrent =
                             hasAllWrites(etcd, strategy, now)
-                                    || isBegun && record(etcd).currency() == Currency.CURRENT;
+                                    || now.record().hasBegun(rebuild)
+                                            && record(etcd).currency() == Currency.CURRENT;
                     return rebuild.point(now.cluster())
                             .map(point -> isCurrent ? point.current() : point);
                 })

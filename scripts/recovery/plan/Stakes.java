@@ -1,7 +1,10 @@
 package scripts.recovery.plan;
 
-import scripts.recovery.audit.ListedCopy;
-import scripts.recovery.audit.ListedCopy.Standing;
+import image.ClusterIdentity;
+
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.ListedCopy.Standing;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Rebuild;
@@ -14,7 +17,7 @@ import java.util.Optional;
 
 /** Which data of main a plan keeps, and which copies have writes that it gives up. */
 public record Stakes(RecoveryPlan plan) {
-    public static final String ETCD = Reset.ETCD;
+    public static final String ETCD = ClusterIdentity.ETCD;
 
     /** No more fit on the screen above the prompt, and each one is read in full. */
     public static final int MOST_RIVALS = 3;

@@ -4,8 +4,11 @@ import history.RaftPosition;
 
 import report.Problem;
 
-import scripts.recovery.audit.CopyList;
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.Choice;
+import scripts.recovery.copies.CopyList;
+import scripts.recovery.copies.Doubt;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.EtcdRecord.BackupLead;
 import scripts.recovery.state.Halt;

@@ -10,6 +10,7 @@ import restore.Proposal;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Machine;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Retag;
 

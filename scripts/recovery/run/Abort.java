@@ -1,8 +1,8 @@
 package scripts.recovery.run;
 
+import scripts.recovery.copies.Undo;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
-import scripts.recovery.plan.Undo;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 

@@ -1,7 +1,7 @@
 package scripts.recovery.run;
 
+import scripts.recovery.copies.RebuildChecks;
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.NodeMember;

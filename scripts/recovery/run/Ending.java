@@ -2,8 +2,8 @@ package scripts.recovery.run;
 
 import account.Volume;
 
+import scripts.recovery.copies.Doubt;
 import scripts.recovery.plan.Consent;
-import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;

@@ -1,9 +1,9 @@
 package scripts.recovery.run;
 
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Members;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Rebuild.Origin;

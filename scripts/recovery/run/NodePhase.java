@@ -3,11 +3,11 @@ package scripts.recovery.run;
 import account.Instance;
 import account.Volume;
 
+import scripts.recovery.copies.RebuildVolumes;
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Members;
-import scripts.recovery.plan.RebuildVolumes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;

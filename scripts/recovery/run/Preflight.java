@@ -16,7 +16,7 @@ import restore.Restore;
 import restore.RestoreRequest.GuardOverride;
 import restore.RestoreRequest.Stage;
 
-import scripts.recovery.audit.UnreadVolumes;
+import scripts.recovery.copies.UnreadVolumes;
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.RecoveryPlan;

@@ -1,6 +1,6 @@
 package scripts.recovery.run;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Rebuild;

@@ -1,10 +1,10 @@
 package scripts.recovery.run;
 
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Members;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;

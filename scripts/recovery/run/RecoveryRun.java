@@ -14,6 +14,8 @@ import process.Clock;
 
 import report.Report;
 
+import scripts.recovery.copies.RebuildChecks;
+import scripts.recovery.copies.Request;
 import scripts.recovery.nodes.ClusterShell;
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.nodes.NodeLocks;
@@ -29,9 +31,7 @@ import scripts.recovery.observe.Workers;
 import scripts.recovery.plan.Consent;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.Plans;
-import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Request;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.Check.Remedy;
@@ -283,7 +283,7 @@ public final class RecoveryRun implements AutoCloseable {
             further.add(ofRebuilds.readiness());
         }
         if (!plan().isAbort()) {
-            ofRebuilds.replacement(plan().strategy()).ifPresent(further::add);
+            ofRebuilds.replacement(plan().rebuilds()).ifPresent(further::add);
         }
         return further;
     }

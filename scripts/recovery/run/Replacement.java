@@ -1,12 +1,12 @@
 package scripts.recovery.run;
 
 import scripts.recovery.nodes.NodeActions;
-import scripts.recovery.plan.Survivors;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;
 import scripts.recovery.state.MemberUrls;
 import scripts.recovery.state.Observation;
+import scripts.recovery.state.Survivors;
 
 import tags.ProblemCode;
 

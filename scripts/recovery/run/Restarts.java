@@ -2,15 +2,15 @@ package scripts.recovery.run;
 
 import report.Problem;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Undo;
 import scripts.recovery.plan.Consent;
-import scripts.recovery.plan.Members;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Undo;
 import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.RecoveryRecord;

@@ -2,7 +2,7 @@ package scripts.recovery.run;
 
 import account.Snapshot;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.FailedVolume;

@@ -6,7 +6,7 @@ import cluster.VolumeHealth;
 
 import command.Context;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.state.Halt;
 
 import java.time.Duration;

@@ -6,11 +6,11 @@ import history.RaftPosition;
 
 import image.Flaw;
 
+import scripts.recovery.copies.RebuildChecks;
 import scripts.recovery.nodes.NodeActions;
 import scripts.recovery.observe.Databases;
 import scripts.recovery.observe.ReadFailures;
 import scripts.recovery.observe.Salvaging;
-import scripts.recovery.plan.RebuildChecks;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.ManagerState;

@@ -2,7 +2,7 @@ package scripts.recovery.run;
 
 import aws.AwsFailure;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.observe.StoredRecords;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.Consent;

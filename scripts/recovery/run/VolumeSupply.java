@@ -2,7 +2,7 @@ package scripts.recovery.run;
 
 import restore.Proposal;
 
-import scripts.recovery.plan.RebuildVolumes;
+import scripts.recovery.copies.RebuildVolumes;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberDisk.Kind;

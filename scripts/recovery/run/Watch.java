@@ -2,12 +2,12 @@ package scripts.recovery.run;
 
 import cluster.EtcdCluster;
 
+import scripts.recovery.copies.RebuildSources;
+import scripts.recovery.copies.Request;
 import scripts.recovery.observe.CachedReadings;
 import scripts.recovery.observe.Observer;
 import scripts.recovery.plan.Plans;
-import scripts.recovery.plan.RebuildSources;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Request;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Observation;

@@ -39,5 +39,5 @@
 //SOURCES VolumeSupply.java
 //SOURCES Watch.java
 
-/** Checks and locks, then takes the first step of the plan until none is left. */
+/** Checks and locks, and then follows the {@link Procedure}. */
 package scripts.recovery.run;

@@ -176,6 +176,13 @@ public final class RecoveryRecord {
         return List.copyOf(etcds.values());
     }
 
+    public boolean hasBegun(Rebuild rebuild) {
+        return of(rebuild.etcd())
+                .begun()
+                .filter(begun -> begun.key().equals(rebuild.key()))
+                .isPresent();
+    }
+
     /** The rebuild is done. Another one needs a new confirmation and new snapshots. */
     public void finish(Rebuild rebuild) {
         of(rebuild.etcd()).finish(rebuild);

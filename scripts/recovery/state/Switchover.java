@@ -33,11 +33,7 @@ public record Switchover(
 
     /** Empty if the staged data, if any, is that of another rebuild. */
     public static Optional<Switchover> of(Rebuild rebuild, Observation now) {
-        return now.record()
-                .of(rebuild.etcd())
-                .begun()
-                .filter(begun -> begun.key().equals(rebuild.key()))
-                .flatMap(_ -> of(rebuild.etcd(), now));
+        return of(rebuild.etcd(), now).filter(_ -> now.record().hasBegun(rebuild));
     }
 
     public static boolean mustBeStaged(Rebuild rebuild, Observation now) {

@@ -30,6 +30,7 @@
 //SOURCES MemberDisk.java
 //SOURCES MemberHealth.java
 //SOURCES MemberUrls.java
+//SOURCES Members.java
 //SOURCES Namespaces.java
 //SOURCES Node.java
 //SOURCES NodeMember.java
@@ -50,6 +51,7 @@
 //SOURCES StagedData.java
 //SOURCES StartLog.java
 //SOURCES StrayCopy.java
+//SOURCES Survivors.java
 //SOURCES Switchover.java
 //SOURCES Trashed.java
 //SOURCES UnusableCopy.java

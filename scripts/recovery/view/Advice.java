@@ -19,11 +19,11 @@ import report.Report;
 
 import restore.Rollback;
 
+import scripts.recovery.copies.Doubt;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.nodes.NodeCommands;
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Selection;
 import scripts.recovery.run.Preflight;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;

@@ -9,10 +9,10 @@ import report.Row;
 import report.Rows;
 import report.Tone;
 
-import scripts.recovery.audit.ListedCopy;
-import scripts.recovery.plan.Ranking;
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Ranking;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Selection;
 import scripts.recovery.state.DataCopy;
 
 import tools.jackson.databind.node.ArrayNode;

@@ -4,7 +4,7 @@ import report.Problem;
 import report.Row;
 import report.Rows;
 
-import scripts.recovery.plan.Doubt;
+import scripts.recovery.copies.Doubt;
 import scripts.recovery.plan.RecoveryPlan;
 
 import tags.ProblemCode;

@@ -5,7 +5,7 @@ import output.TimeText;
 import report.Problem;
 import report.Row;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.state.Observation;
 

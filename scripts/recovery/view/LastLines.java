@@ -7,7 +7,7 @@ import report.Report;
 import report.Row;
 import report.Rows;
 
-import scripts.recovery.audit.ListedCopy;
+import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.plan.Stakes;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.StartLog;

@@ -10,11 +10,11 @@ import output.EtcdReport;
 import report.Problem;
 import report.Report;
 
+import scripts.recovery.copies.Doubt;
+import scripts.recovery.copies.Selection;
 import scripts.recovery.observe.Workers;
-import scripts.recovery.plan.Doubt;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
-import scripts.recovery.plan.Selection;
 import scripts.recovery.plan.Strategy;
 import scripts.recovery.run.Progress;
 import scripts.recovery.run.RecoveryRun;

@@ -17,13 +17,13 @@ import report.Tone;
 
 import scripts.recovery.nodes.NodeQueries;
 import scripts.recovery.plan.Action;
-import scripts.recovery.plan.Members;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
 import scripts.recovery.run.RecoveryRun;
 import scripts.recovery.state.Causes;
 import scripts.recovery.state.Check;
 import scripts.recovery.state.MemberDisk;
+import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
