@@ -1793,17 +1793,26 @@ data_folder() { # token
 
 # Missing files are a fact about the data, so that is no failure. A volume that cannot be read is one.
 # etcd's names are plain. Others are left out, because the callers pass names to tar and compute with them.
-data_files() ( # token, [wal or snap]
+data_files() ( # token, [wal]
     folder=$(data_folder "$1")
     ls . >/dev/null || exit
     [ ! -e "$folder/member/${2:-}" ] ||
         find "$folder/member/${2:-}" -type f ! -path '*[!A-Za-z0-9_./=-]*' '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
 )
 
-# Prints the database, the Raft snapshots and the WAL of a member without a quorum, as a compressed archive.
-member_files() ( # volume, token, [wal or snap]
+# Leaves out the WAL files before the one with the database's last entry. The second half of a name is the file's first index.
+without_applied_wals() ( # database, output of data_files
+    applied=$([ ! -s "$1" ] || check_database "$1" | sed -n 's/^applied=//p')
+    printf '%s\n' "$2" | LC_ALL=C sort -r | awk -v applied="x$(printf %016x "${applied:-0}")" '
+        !/\/wal\/[0-9a-f]+-[0-9a-f]+\.wal$/ { print; next }
+        !has_enough { print; has_enough = "x" substr($0, length($0) - 19, 16) <= applied }'
+)
+
+# Prints a compressed archive of a member without a quorum: its database with the WAL that continues it, or else its whole WAL.
+member_files() ( # volume, token, [wal]
     is_strict || { strictly member_files "$@"; exit; }
     enter_volume "$1" && files=$(data_files "$2" "${3:-}") || exit
+    [ -n "${3:-}" ] || files=$(without_applied_wals "$(data_folder "$2")/member/snap/db" "$files") || exit
     size=$(printf %s "$files" | xargs -r stat -c %s | awk '{ sum += $1 } END { printf "%.0f", sum }')
     [ -z "$files" ] || cd "$(data_folder "$2")" || exit
     # An etcd that keeps restarting touches its files, which tar reports with status 1.

@@ -203,6 +203,21 @@ class NodeFilesTest {
     }
 
     @Test
+    void a_database_is_sent_without_the_WAL_files_that_it_includes() throws Exception {
+        shell("write_first_state vol-1 $OLD && start && ask put /a v && ask put /b v && stop");
+        List<String> names =
+                List.of(
+                        "0000000000000001-0000000000000002.wal",
+                        "0000000000000002-00000000000e0000.wal");
+        shell("cd master-vol-1/data/token-old/member/wal && touch " + String.join(" ", names));
+        String listing =
+                "member_files vol-1 token-old %s | tar -tzf - | sed -n 's,member/wal/,,p' | sort";
+
+        assertEquals(names, shell(listing.formatted("")).lines().toList());
+        assertEquals(3, shell(listing.formatted("wal")).lines().count());
+    }
+
+    @Test
     void a_trashcan_is_listed_and_read_unless_it_never_held_an_object() throws Exception {
         String trash =
                 "stop && mkdir -p master-vol-1/data-trashcan && mv master-vol-1/data/token-old master-vol-1/data-trashcan/";

@@ -164,7 +164,7 @@ class SalvageTest {
     /** A new copy of the killed member's files, as a node sends them. */
     private Path copy() throws Exception {
         shell(
-                "rm -rf copy && mkdir -p copy/data && member_files member . | tar -xzf - -C copy/data");
+                "rm -rf copy && mkdir -p copy/data && for part in '' wal; do member_files member . $part | tar -xzf - -C copy/data || exit; done");
         return folder.resolve("copy");
     }
 

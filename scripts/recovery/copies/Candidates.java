@@ -6,7 +6,6 @@ import account.Volume;
 
 import cluster.Content;
 
-import history.CopyOrder;
 import history.Position;
 import history.RaftPosition;
 
@@ -240,12 +239,13 @@ record Candidates(RebuildSources sources, Observation now, String etcd) {
         return needsDatabase ? withDatabase(disk, member) : member;
     }
 
-    /** The newest backup answers for the copies from before the WAL begins. */
+    /**
+     * The newest stored copy that it includes answers for the copies from before its WAL begins.
+     */
     private static DataCopy withIncluded(DataCopy member, List<DataCopy> others) {
-        List<DataCopy> included =
-                others.stream().filter(other -> other.isRead() && covers(member, other)).toList();
-        return CopyOrder.bestFirst(included, DataCopy::isPreferredTo).stream()
-                .findFirst()
+        return others.stream()
+                .filter(other -> other.isRead() && covers(member, other))
+                .max(Ranking.BY_PROGRESS)
                 .flatMap(DataCopy::position)
                 .map(base -> member.at(member.position().orElseThrow().including(base)))
                 .orElse(member);

@@ -17,6 +17,13 @@ import java.util.Optional;
  * it.
  */
 public final class Ranking {
+    /**
+     * For copies that one member includes, and that therefore have one history. Comparing their
+     * contents would download more of each snapshot.
+     */
+    static final Comparator<DataCopy> BY_PROGRESS =
+            Comparator.comparing(copy -> copy.position().orElseThrow().index());
+
     private final String etcd;
     private final int quorum;
     private final List<DataCopy> copies;
@@ -44,7 +51,14 @@ public final class Ranking {
 
     /** Best first. */
     public List<DataCopy> copies() {
-        List<DataCopy> ordered = newestFirst(copies);
+        List<DataCopy> included =
+                current.stream()
+                        .filter(copy -> copy.isRead() && !copy.isOfMember() && isInSurvivor(copy))
+                        .sorted(BY_PROGRESS.reversed().thenComparing(DataCopy::kind))
+                        .toList();
+        List<DataCopy> ordered =
+                newestFirst(copies.stream().filter(copy -> !included.contains(copy)).toList());
+        ordered.addAll(included);
         ordered.sort(
                 Comparator.comparing(this::isCurrent)
                         .thenComparing(this::isUsable)

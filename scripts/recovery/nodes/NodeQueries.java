@@ -76,13 +76,13 @@ public final class NodeQueries {
 
     /** Which of a member's files are meant. */
     public enum Part {
-        ALL,
-        WAL,
-        /** The database and the Raft snapshots. */
-        SNAP;
+        /** The database, and the WAL from its last entry on. */
+        DATA,
+        /** The whole WAL, for another database. */
+        WAL;
 
         private List<String> arguments() {
-            return this == ALL ? List.of() : List.of(name().toLowerCase(Locale.ROOT));
+            return this == DATA ? List.of() : List.of(name().toLowerCase(Locale.ROOT));
         }
     }
 
@@ -301,7 +301,7 @@ public final class NodeQueries {
      * Copies the last two WAL files, compressed, to FOLDER/2.gz and 1.gz. Returns why that failed.
      */
     public Optional<String> fetchWal(String etcd, MemberDisk member, String token, Path folder) {
-        return fetch("fetch_wal", etcd, member, token, Part.ALL, folder);
+        return fetch("fetch_wal", etcd, member, token, Part.DATA, folder);
     }
 
     /** Copies a member's data directory to FOLDER/data. Returns why that failed. */

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,16 +28,11 @@ import java.util.Optional;
  * files on the node stay as they are.
  */
 final class MemberCopies {
-    /** One member's files. */
-    private static final class Fetched {
-
-        private Optional<Path> folder = Optional.empty();
-        private boolean hasDatabase;
-    }
+    private record Fetched(String location, Part part) {}
 
     private final NodeQueries nodes;
     private final Databases databases;
-    private final Map<String, Fetched> fetched = new HashMap<>();
+    private final Map<Fetched, Path> fetched = new HashMap<>();
     private final Once<Readings.Salvaged> results = new Once<>();
 
     MemberCopies(NodeQueries nodes, Databases databases) {
@@ -67,7 +61,7 @@ final class MemberCopies {
     }
 
     void forget(MemberDisk member, String token) {
-        fetched.remove(member.locationOf(token));
+        fetched.keySet().removeIf(files -> files.location.equals(member.locationOf(token)));
         results.forgetAllOf(member.locationOf(token));
     }
 
@@ -92,7 +86,7 @@ final class MemberCopies {
     private Readings.Salvaged join(
             String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
             throws Halt, IOException {
-        Path files = files(etcd, member, token, base.isEmpty());
+        Path files = files(etcd, member, token, base.isEmpty() ? Part.DATA : Part.WAL);
         // The state file describes only the data that it starts.
         String version = member.starts(token) ? member.state().version() : versionOf(files, base);
         return Salvaging.join(files, version, base.map(databases::sourceOf), databases.newFolder());
@@ -106,30 +100,18 @@ final class MemberCopies {
         return Files.isRegularFile(database) ? DatabaseFile.clusterVersion(database) : "";
     }
 
-    /** With another database, only the WAL is copied. */
-    private Path files(String etcd, MemberDisk member, String token, boolean needsDatabase)
+    private Path files(String etcd, MemberDisk member, String token, Part part)
             throws Halt, IOException {
-        Fetched files = fetched.computeIfAbsent(member.locationOf(token), any -> new Fetched());
-        if (files.folder.isEmpty()) {
-            files.folder =
-                    Optional.of(fetch(etcd, member, token, needsDatabase ? Part.ALL : Part.WAL));
-        } else if (needsDatabase && !files.hasDatabase) {
-            Path database = MemberFiles.database(fetch(etcd, member, token, Part.SNAP));
-            Path target = MemberFiles.database(files.folder.get());
-            if (Files.exists(database)) {
-                Files.createDirectories(target.getParent());
-                Files.move(database, target, StandardCopyOption.REPLACE_EXISTING);
-            }
+        Fetched files = new Fetched(member.locationOf(token), part);
+        if (!fetched.containsKey(files)) {
+            databases.announce(files.location);
+            fetched.put(
+                    files,
+                    ReadFailures.fetch(
+                            files.location,
+                            databases,
+                            into -> nodes.fetchMember(etcd, member, token, part, into)));
         }
-        files.hasDatabase |= needsDatabase;
-        return files.folder.get();
-    }
-
-    private Path fetch(String etcd, MemberDisk member, String token, Part part)
-            throws Halt, IOException {
-        String name = member.locationOf(token);
-        databases.announce(part == Part.SNAP ? "the database of " + name : name);
-        return ReadFailures.fetch(
-                name, databases, into -> nodes.fetchMember(etcd, member, token, part, into));
+        return fetched.get(files);
     }
 }
