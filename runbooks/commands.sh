@@ -824,7 +824,7 @@ fetch_wal() ( # folder, node, volume, token
 )
 
 # Copies a member's files to FOLDER/data.
-fetch_member() { # folder, node, volume, token, [wal or snap]
+fetch_member() { # folder, node, volume, token, [wal]
     mkdir "$1/data" || return
     { call_node "$2" member_files "$3" "$4" ${5:-} && : >"$1/complete"; } | tar -xzf - -C "$1/data" && rm "$1/complete" 2>/dev/null
 }
@@ -944,8 +944,7 @@ restart_kubelets() ( # node...
 
 # Starts etcd on these nodes, waits until they have a leader, and shows how recent its data is. Their API servers stay off.
 start_quorum() { # node...
-    are_named "$@" && check_quorum "$@" && start_and_join "$@" || return
-    [ -n "${ETCD_OPS_RUN:-}" ] || compare_revisions "$@"
+    are_named "$@" && check_quorum "$@" && start_and_join "$@" && compare_revisions "$@"
 }
 
 # Prints the revision and the last write of the quorum on these nodes, and the revisions that the members had before stop_etcd.

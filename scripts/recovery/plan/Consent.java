@@ -6,6 +6,7 @@ import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.copies.Selection;
 import scripts.recovery.state.Confirmation;
 import scripts.recovery.state.Downtime;
+import scripts.recovery.state.EtcdRecord;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.Observation;
@@ -72,23 +73,21 @@ public record Consent(RecoveryPlan plan) {
 
     /** A record can stay open for long. It covers what its runs have found, and no later fault. */
     private boolean hasOtherRepair() {
-        RecoveryRecord record = now().record();
         boolean isOnNode =
                 plan.failedVolumes().stream()
                         .anyMatch(failed -> failed.node().isPresent() && !failed.isRecorded());
         boolean isOfData =
-                plan.rebuilds().stream()
-                        .filter(Rebuild::keepsData)
-                        .anyMatch(each ->
-                                !record.hasCopied(each.key())
-                                        && !record.of(each.etcd()).hasChanged()
-                                        && record.of(each.etcd())
-                                                .begun()
-                                                .filter(begun ->
-                                                        begun.isBump()
-                                                                || begun.origin() == each.origin())
-                                                .isEmpty());
+                plan.rebuilds().stream().anyMatch(each -> each.keepsData() && !isRecorded(each));
         return (isOnNode || isOfData) && !given().plans().contains(plan.id());
+    }
+
+    private boolean isRecorded(Rebuild repair) {
+        EtcdRecord record = now().record().of(repair.etcd());
+        boolean hasBegun =
+                record.begun()
+                        .filter(begun -> begun.isBump() || begun.origin() == repair.origin())
+                        .isPresent();
+        return hasBegun || record.hasChanged() || now().record().hasCopied(repair.key());
     }
 
     /** Why a confirmed run may not go on with this plan. */
@@ -176,12 +175,13 @@ public record Consent(RecoveryPlan plan) {
 
     private boolean losesNewWrites(Rebuild rebuild) {
         String etcd = rebuild.etcd();
-        return rebuild.replacesDatabase()
-                && !rebuild.discarded().isEmpty()
-                && !floor(plan, etcd).onlyBumps()
-                && Switchover.of(etcd, now()).filter(Switchover::isDecided).isEmpty()
-                && (now().serves(etcd) && now().runsApiOnQuorum()
-                        || now().hasServedSinceConfirmation(etcd));
+        boolean replacesMembers =
+                rebuild.replacesDatabase()
+                        && !rebuild.discarded().isEmpty()
+                        && !plan.onlyBumps(etcd);
+        boolean isDecided = Switchover.of(etcd, now()).filter(Switchover::isDecided).isPresent();
+        boolean isInUse = now().serves(etcd) && now().runsApiOnQuorum();
+        return replacesMembers && !isDecided && (isInUse || now().hasServedSinceConfirmation(etcd));
     }
 
     /** What the plan gives up or stops, and nobody has confirmed. */

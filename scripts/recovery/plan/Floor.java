@@ -34,32 +34,28 @@ record Floor(String etcd, Strategy strategy, Observation now) {
         if (isNamed()) {
             return List.of(Map.of(strategy.rebuild(etcd).orElseThrow().data().name(), 0L));
         }
+        Optional<DataCopy> used = strategy.selection(etcd).flatMap(Selection::used);
+        if (used.isEmpty()) {
+            return List.of();
+        }
+        Ranking ranking = strategy.selection(etcd).orElseThrow().ranking();
         List<Map<String, Long>> groups = new ArrayList<>();
-        strategy.selection(etcd)
-                .ifPresent(selection ->
-                        selection
-                                .used()
-                                .ifPresent(used -> {
-                                    groups.add(
-                                            group(
-                                                    selection.ranking().copies().stream()
-                                                            .filter(copy ->
-                                                                    copy.equals(used)
-                                                                            || used.isRead()
-                                                                                    && copy.isRead()
-                                                                                    && selection
-                                                                                            .ranking()
-                                                                                            .isCurrent(
-                                                                                                    copy)
-                                                                                    && copy
-                                                                                            .includes(
-                                                                                                    used))));
-                                    // Any survivor that was not read may turn out to be the best.
-                                    selection.ranking().survivors().stream()
-                                            .filter(copy -> !copy.isRead())
-                                            .forEach(copy -> groups.add(group(Stream.of(copy))));
-                                }));
+        groups.add(
+                group(
+                        ranking.copies().stream()
+                                .filter(copy -> isAsGoodAs(used.get(), copy, ranking))));
+        // Any survivor that was not read may turn out to be the best.
+        for (DataCopy survivor : ranking.survivors()) {
+            if (!survivor.isRead()) {
+                groups.add(group(Stream.of(survivor)));
+            }
+        }
         return groups;
+    }
+
+    private static boolean isAsGoodAs(DataCopy used, DataCopy copy, Ranking ranking) {
+        boolean areComparable = used.isRead() && copy.isRead() && ranking.isCurrent(copy);
+        return copy.equals(used) || areComparable && copy.includes(used);
     }
 
     private static Map<String, Long> group(Stream<DataCopy> copies) {
@@ -74,11 +70,10 @@ record Floor(String etcd, Strategy strategy, Observation now) {
     /** Whether the data is not the best copy, but one that the operator must have chosen. */
     private boolean isNamed() {
         boolean isInDoubt = strategy.doubts().stream().anyMatch(doubt -> doubt.etcd().equals(etcd));
-        return strategy.plans(
-                etcd,
-                each ->
-                        each.isGoBack()
-                                || each.formsQuorum() && (isInDoubt || each.isFromTrashcan()));
+        boolean undoesReset =
+                strategy.switches(etcd)
+                        && (isInDoubt || strategy.plans(etcd, Rebuild::isFromTrashcan));
+        return undoesReset || strategy.plans(etcd, Rebuild::isGoBack);
     }
 
     /** Why this strategy may lose more than the record allows. */

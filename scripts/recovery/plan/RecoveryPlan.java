@@ -2,8 +2,6 @@ package scripts.recovery.plan;
 
 import cluster.Plan;
 
-import image.ClusterIdentity;
-
 import report.Problem;
 
 import restore.InheritedTags;
@@ -12,25 +10,18 @@ import scripts.recovery.copies.CopyList;
 import scripts.recovery.copies.Doubt;
 import scripts.recovery.copies.ListedCopy;
 import scripts.recovery.copies.RebuildVolumes;
-import scripts.recovery.copies.Reset;
-import scripts.recovery.copies.Selection;
 import scripts.recovery.state.Causes;
-import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Downtime;
 import scripts.recovery.state.FailedVolume;
 import scripts.recovery.state.Halt;
-import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
-import scripts.recovery.state.Trashed;
 
 import sets.RecoveryPoint;
 
 import store.BackupStore;
-
-import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -180,72 +171,6 @@ public record RecoveryPlan(
         return new Floor(etcd, strategy, expected()).onlyBumps();
     }
 
-    /**
-     * Whether the volumes must remember that the operator has kept a new cluster. A switch does
-     * that too.
-     */
-    public boolean settlesOlderCopies() {
-        boolean isChosen =
-                strategy.switches(ClusterIdentity.ETCD)
-                        || now().disks(ClusterIdentity.ETCD).stream()
-                                .anyMatch(disk -> disk.hasChosen(disk.token()));
-        boolean isNamed =
-                copies().has(ClusterIdentity.ETCD, ListedCopy.Standing.OTHER_CLUSTER)
-                        || Reset.isConfirmed(now());
-        return isNamed && !isChosen && strategy.doubts().isEmpty();
-    }
-
-    /** Whether --to names a member whose data a reset has left. */
-    public boolean keepsDataOfReset() {
-        List<String> replaced =
-                now().trashed(ClusterIdentity.ETCD).stream().map(Trashed::token).toList();
-        return strategy.doubts().stream()
-                        .anyMatch(doubt -> doubt.code() == ProblemCode.CLUSTER_RESET)
-                && strategy.plans(
-                        ClusterIdentity.ETCD,
-                        each ->
-                                each.isGoBack()
-                                        && each.origin() == Rebuild.Origin.MEMBER_FILES
-                                        && !replaced.contains(each.token()));
-    }
-
-    /**
-     * The members that are only known once their snapshots are read, and whose start could lose
-     * writes.
-     */
-    public List<String> unreadSurvivors(String etcd) {
-        List<String> unread =
-                strategy.selection(etcd).stream()
-                        .flatMap(found -> found.ranking().survivors().stream())
-                        .filter(copy ->
-                                !copy.isRead()
-                                        && now().mounted(etcd, copy.name()).isEmpty()
-                                        && expected()
-                                                .record()
-                                                .of(etcd)
-                                                .volumeRepair(copy.name())
-                                                .isEmpty())
-                        .map(DataCopy::name)
-                        .toList();
-        // Exactly a quorum elects the member with the longest log.
-        boolean mayLeaveOneOut =
-                expected()
-                                .disks(
-                                        etcd,
-                                        disk ->
-                                                !disk.is(
-                                                        MemberDisk.Kind.MISSING,
-                                                        MemberDisk.Kind.EMPTY))
-                                .size()
-                        > expected().etcd(etcd).quorum();
-        return unread.size() > 1
-                        && mayLeaveOneOut
-                        && !Observation.isExpendable(etcd)
-                        && now().whySnapshotsAreUnread().isEmpty()
-                ? unread
-                : List.of();
-    }
-
     public List<RecoveryPoint> recoveryPoints() {
         return revisions.points;
     }
@@ -273,22 +198,6 @@ public record RecoveryPlan(
         return isAbort() || now().record().confirmation().isGiven()
                 ? List.of()
                 : now().damagedRecords();
-    }
-
-    /** The copy with which --to would not wait for the pending ones of this etcd cluster. */
-    public Optional<String> copyAtHand(String etcd) {
-        Optional<String> serving =
-                now().disks(etcd).stream()
-                        .filter(disk -> disk.serves(etcd))
-                        .map(MemberDisk::volumeId)
-                        .findFirst();
-        return fallback.orElse(this)
-                .strategy
-                .selection(etcd)
-                .flatMap(Selection::used)
-                .filter(copy -> copy.position().isPresent())
-                .map(DataCopy::name)
-                .or(() -> serving);
     }
 
     /** What the plan's new volumes inherit, including the empty ones. */

@@ -158,7 +158,7 @@ public record RevisionBumps(Observation now, Strategy strategy, Readings reading
     List<RecoveryPoint> recoveryPoints() {
         return now.etcdNames().stream()
                 .flatMap(etcd -> point(etcd).stream())
-                .map(p -> p.revisionGoesBack() && isCovered(p) ? p.bumped() : p)
+                .map(p -> isCovered(p) ? p.bumped() : p)
                 .toList();
     }
 

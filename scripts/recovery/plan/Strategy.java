@@ -55,6 +55,10 @@ public record Strategy(
                 || choices.stream().anyMatch(choice -> choice.refusal().isPresent());
     }
 
+    public boolean hasDoubt(ProblemCode code) {
+        return doubts.stream().anyMatch(doubt -> doubt.code() == code);
+    }
+
     Strategy withCopies(List<ListedCopy> more) {
         return new Strategy(choices, copies.plus(more), notes, doubts);
     }
@@ -84,7 +88,7 @@ public record Strategy(
         return choices.stream().filter(each -> each.etcd().equals(etcd));
     }
 
-    Optional<Selection> selection(String etcd) {
+    public Optional<Selection> selection(String etcd) {
         return choice(etcd).findFirst().flatMap(Choice::selection);
     }
 

@@ -1,5 +1,7 @@
 package scripts.recovery.run;
 
+import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Reset;
 import scripts.recovery.plan.Action;
 import scripts.recovery.plan.PlannedStep;
 import scripts.recovery.plan.RecoveryPlan;
@@ -95,12 +97,27 @@ record ApiPhases(Steps steps) {
     }
 
     void compareAndStartAll() throws Halt {
-        if (steps.plan().settlesOlderCopies()) {
+        if (settlesOlderCopies(steps.plan())) {
             acceptData(steps);
         }
         steps.take(
                 Action.START_SERVING.of("check etcd, wait for the API servers"),
                 actions -> actions.closing().startServing());
+    }
+
+    /**
+     * Whether the volumes must remember that the operator has kept a new cluster. A switch does
+     * that too.
+     */
+    private static boolean settlesOlderCopies(RecoveryPlan plan) {
+        boolean isChosen =
+                plan.strategy().switches(MAIN)
+                        || plan.now().disks(MAIN).stream()
+                                .anyMatch(disk -> disk.hasChosen(disk.token()));
+        boolean isNamed =
+                plan.copies().has(MAIN, ListedCopy.Standing.OTHER_CLUSTER)
+                        || Reset.isConfirmed(plan.now());
+        return isNamed && !isChosen && plan.strategy().doubts().isEmpty();
     }
 
     static void acceptData(Steps steps) throws Halt {

@@ -5,6 +5,8 @@ import account.Volume;
 
 import scripts.recovery.copies.RebuildVolumes;
 import scripts.recovery.plan.Action;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Members;
@@ -30,7 +32,7 @@ record NodePhase(Steps steps) {
         steps.review();
         SavePhase.awaitSnapshotsOf(
                 steps.plan().down().stream()
-                        .flatMap(etcd -> steps.plan().unreadSurvivors(etcd).stream())
+                        .flatMap(etcd -> unreadSurvivors(etcd).stream())
                         .toList(),
                 steps);
         List<String> down = steps.plan().down();
@@ -55,6 +57,36 @@ record NodePhase(Steps steps) {
             }
         }
         return !provideVolumes(wanted).isEmpty();
+    }
+
+    /**
+     * The volumes that only their snapshots can show, if a start without the best of them could
+     * lose writes.
+     */
+    private List<String> unreadSurvivors(String etcd) {
+        RecoveryPlan plan = steps.plan();
+        Observation expected = plan.expected();
+        int withData =
+                expected.disks(
+                                etcd,
+                                disk -> !disk.is(MemberDisk.Kind.MISSING, MemberDisk.Kind.EMPTY))
+                        .size();
+        // Exactly a quorum elects the member with the longest log.
+        if (withData <= expected.etcd(etcd).quorum()
+                || Observation.isExpendable(etcd)
+                || !plan.now().whySnapshotsAreUnread().isEmpty()) {
+            return List.of();
+        }
+        List<String> unread =
+                plan.strategy().selection(etcd).stream()
+                        .flatMap(found -> found.ranking().survivors().stream())
+                        .filter(copy -> !copy.isRead())
+                        .map(DataCopy::name)
+                        .filter(id ->
+                                plan.now().mounted(etcd, id).isEmpty()
+                                        && expected.record().of(etcd).volumeRepair(id).isEmpty())
+                        .toList();
+        return unread.size() > 1 ? unread : List.of();
     }
 
     /** Returns the members that it has given a volume, as etcd/member. */

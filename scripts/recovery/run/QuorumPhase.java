@@ -9,6 +9,7 @@ import scripts.recovery.state.Node;
 import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.Switchover;
+import scripts.recovery.state.Trashed;
 
 import tags.ProblemCode;
 
@@ -109,7 +110,7 @@ record QuorumPhase(Steps steps) {
         if (all.isEmpty()) {
             return;
         }
-        if (plan.keepsDataOfReset()) {
+        if (keepsDataOfReset(plan)) {
             ApiPhases.acceptData(steps);
         }
         steps.note(actions -> actions.switches().begin(all));
@@ -173,6 +174,19 @@ record QuorumPhase(Steps steps) {
         steps.take(
                 Action.START_SWITCHED.on(etcds(all), "start %s, and compare the members"),
                 actions -> actions.switches().start(all));
+    }
+
+    /** Whether --to names a member whose data a reset has left. */
+    private static boolean keepsDataOfReset(RecoveryPlan plan) {
+        List<String> replaced = plan.now().trashed("main").stream().map(Trashed::token).toList();
+        return plan.strategy().hasDoubt(ProblemCode.CLUSTER_RESET)
+                && plan.strategy()
+                        .plans(
+                                "main",
+                                each ->
+                                        each.isGoBack()
+                                                && each.origin() == Rebuild.Origin.MEMBER_FILES
+                                                && !replaced.contains(each.token()));
     }
 
     /** Whether its old data is running, or will be after the staging. */

@@ -7,13 +7,18 @@ import cluster.VolumeHealth;
 import command.Context;
 
 import scripts.recovery.copies.ListedCopy;
+import scripts.recovery.copies.Selection;
+import scripts.recovery.plan.RecoveryPlan;
+import scripts.recovery.state.DataCopy;
 import scripts.recovery.state.Halt;
+import scripts.recovery.state.MemberDisk;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Waits for snapshots while they make progress. AWS does not say that each one completes. */
@@ -33,7 +38,7 @@ record SnapshotWaits(Context ops, Watch seen, Progress progress) {
         if (isApiUp) {
             progress.detail("The Kubernetes API stays up meanwhile");
         } else {
-            seen.plan().copyAtHand(copies.get(0).etcd()).ifPresent(this::offer);
+            copyAtHand(copies.get(0).etcd()).ifPresent(this::offer);
         }
         Duration patience =
                 copies.stream().allMatch(this::hasFailedDevice)
@@ -55,6 +60,23 @@ record SnapshotWaits(Context ops, Watch seen, Progress progress) {
                         .volumeRepair(copy.name())
                         .filter(repair -> !ofFileSystem.contains(repair.health()))
                         .isPresent();
+    }
+
+    /** The copy with which --to would not wait for the pending ones of this etcd cluster. */
+    private Optional<String> copyAtHand(String etcd) {
+        RecoveryPlan plan = seen.plan();
+        Optional<String> serving =
+                plan.now().disks(etcd, disk -> disk.serves(etcd)).stream()
+                        .map(MemberDisk::volumeId)
+                        .findFirst();
+        return plan.fallback()
+                .orElse(plan)
+                .strategy()
+                .selection(etcd)
+                .flatMap(Selection::used)
+                .filter(copy -> copy.position().isPresent())
+                .map(DataCopy::name)
+                .or(() -> serving);
     }
 
     private void offer(String copy) {

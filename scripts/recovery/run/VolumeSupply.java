@@ -67,8 +67,7 @@ record VolumeSupply(Actions actions, Map<String, List<String>> members) {
             }
         }
         // Empty volumes take their settings from a restored one, so those come first. Each may
-        // retire
-        // a blank volume, which another restore of the same etcd cluster would take for an
+        // retire a blank volume, which another restore of the same etcd cluster would take for an
         // interruption.
         for (String etcd : members.keySet()) {
             for (String member : members.get(etcd)) {

@@ -4,6 +4,7 @@ import scripts.recovery.state.MemberDisk.Kind;
 
 import tags.ProblemCode;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,17 +93,17 @@ public record Members(String etcd, Observation now) {
 
     /** Those that a quorum can add, once they have a node and a volume. */
     public List<MemberDisk> joining() {
-        boolean isBlocked = isOneDown() || replaceable().size() < now.unfit(etcd).size();
+        if (now.dispute(etcd).isPresent()) {
+            return List.of();
+        }
+        List<MemberDisk> joining = new ArrayList<>(replaceable());
+        boolean isBlocked = isOneDown() || joining.size() < now.unfit(etcd).size();
         // After a switch, an empty member can take over its id instead.
-        boolean canAdd = !isBlocked || now.record().of(etcd).hasNewQuorum();
-        List<MemberDisk> leftOut = now.placement(etcd).leftOut();
-        return now.dispute(etcd).isPresent()
-                ? List.of()
-                : now.disks(
-                        etcd,
-                        disk ->
-                                replaceable().contains(disk)
-                                        || canAdd && isEmpty(disk) && !leftOut.contains(disk));
+        if (!isBlocked || now.record().of(etcd).hasNewQuorum()) {
+            List<MemberDisk> leftOut = now.placement(etcd).leftOut();
+            joining.addAll(now.disks(etcd, disk -> isEmpty(disk) && !leftOut.contains(disk)));
+        }
+        return now.disks(etcd, joining::contains);
     }
 
     /** A volume that no node has mounted can only look blank. */
