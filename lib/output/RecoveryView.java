@@ -164,9 +164,13 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
     }
 
     private String noSurvivor() {
-        return point.discarded().isEmpty()
-                ? "No surviving volume is used."
-                : "Discards the data of " + String.join(", ", point.discarded()) + ".";
+        if (point.discarded().isEmpty()) {
+            return "No surviving volume is used.";
+        }
+        String members = String.join(", ", point.discarded());
+        return report.command().equals("recover")
+                ? "The data of " + members + " is set aside."
+                : "Discards the data of " + members + ".";
     }
 
     /** Whether no data that outlived the outage is kept. */
@@ -250,7 +254,7 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
     }
 
     private String when(Instant at) {
-        return TimeText.withAge(at, report.startedAt());
+        return TimeText.withAge(at, report.endedAt());
     }
 
     /** The recovery points of the report's own restore, or else those of its recovery steps. */

@@ -1,6 +1,7 @@
 package recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.EtcdData;
@@ -16,8 +17,11 @@ import tools.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What is left on a terminal of 80 columns and 24 rows. */
@@ -287,5 +291,80 @@ class LastLinesTest extends ModelFixture {
         for (String fact : List.of("Stopped   ", "ENOSPC", "Kubernetes API", "Still stopped")) {
             assertEquals(1, count(fact, screen), String.join("\n", screen));
         }
+    }
+
+    /** The last 24 rows, with the commands wrapped as a terminal does. */
+    private String lastScreen(String... options) {
+        List<String> rows =
+                onTerminal(confirming(options)).stream()
+                        .flatMap(line -> Stream.of(line.split("(?<=\\G.{80})")))
+                        .toList();
+        return String.join("\n", last(24, rows));
+    }
+
+    @Test
+    void the_last_screen_says_what_was_kept_and_lost_and_where_the_old_data_is() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "OLDER", "OLDER");
+
+        String screen = lastScreen();
+
+        for (String fact :
+                List.of(
+                        "Recovery point  The database of member a",
+                        "Data loss       None if member a was up to date.\n",
+                        "Old data        On the volumes, and in snapshot set",
+                        "Kubernetes API  Up on 3 of 3",
+                        "See Follow-up above.")) {
+            assertTrue(screen.contains(fact), fact + " in\n" + screen);
+        }
+        assertFalse(screen.contains("--not-in"), screen);
+    }
+
+    @Test
+    void a_go_back_says_that_it_keeps_the_present_data_and_how_to_list_what_it_undoes() {
+        start("CURRENT CURRENT CURRENT", "OLDER", "OLDER");
+        outage.mayStopApi = true;
+        String plan = String.join("\n", onTerminal("--to", "night-1"));
+        assertFalse(plan.contains("Discards") || plan.contains("unread"), plan);
+
+        String screen = lastScreen("--to", "night-1");
+
+        for (String fact :
+                List.of(
+                        "(snapshot set night-1)",
+                        "All writes since then.",
+                        "Old data",
+                        "--not-in")) {
+            assertTrue(screen.replaceAll("\n", "").contains(fact), fact + " in\n" + screen);
+        }
+    }
+
+    @Test
+    void the_result_gives_the_age_of_its_recovery_point_at_the_end_of_the_run() {
+        start("NO_VOLUME NO_VOLUME NO_VOLUME", "MISSING", "MISSING");
+        backUp(
+                outage.data("main", "", Combination.ALL),
+                outage.account.cloud().clock().now().truncatedTo(ChronoUnit.SECONDS));
+        outage.nodes
+                .on("stage_database")
+                .nth(1)
+                .before(_ -> outage.account.cloud().clock().advance(Duration.ofMinutes(7)));
+
+        String screen = lastScreen();
+
+        assertTrue(Pattern.compile("UTC, ([789]|1[0-9]) min ago").matcher(screen).find(), screen);
+    }
+
+    @Test
+    void a_node_that_does_not_launch_is_the_cause_before_and_after_the_run() {
+        start("NO_NODE", "MISSING", "OLDER");
+        assertTrue(screen().contains("Cause main has no quorum: a has no running node."), screen());
+
+        String screen = lastScreen().replaceAll("\\s+", " ");
+
+        assertTrue(
+                screen.contains("There is not enough capacity.")
+                        && screen.contains("A node does not launch"),
+                screen);
     }
 }

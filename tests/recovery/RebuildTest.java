@@ -200,7 +200,7 @@ class RebuildTest extends RebuildFixture {
     @Test
     void going_back_saves_the_present_data_and_names_the_way_to_it() {
         start(HEALTHY);
-        assertTrue(screen("--to", BACKUP).contains("Discards the data of a, b, c"));
+        assertTrue(screen("--to", BACKUP).contains("The data of a, b, c is set aside."));
         Harness.Ran ran = recover(confirming("--to", BACKUP)).mustEnd("done", 0);
         String saved = ran.json().get("return_set").asString();
         assertTrue(ran.json().at("/undo/0").asString().contains("--to " + saved), ran.shown());

@@ -225,6 +225,15 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
+    void a_dry_run_that_meets_a_quota_says_so() {
+        start(LOST);
+        account.cloud().fault(Fault.next(100, "CreateVolume", Fault.Kind.QUOTA));
+        String shown = recover("--yes").mustEnd("refused", 20).shown();
+        assertTrue(shown.contains("Service Quotas") && !shown.contains("AWS CLI"), shown);
+        assertNothingChanged();
+    }
+
+    @Test
     void on_a_healthy_cluster_it_checks_whether_a_restore_would_be_allowed() {
         start(HEALTHY);
         recover("--yes").mustEnd("healthy", 0);
@@ -400,7 +409,7 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void the_safety_set_is_protected_and_named_in_the_comparison() {
+    void the_safety_set_is_protected_and_named_as_the_way_back() {
         start(LOST);
         killAfter("switch_member", "--yes");
         Harness.Ran ran = recover("--yes").mustEnd("done", 0);
@@ -415,8 +424,7 @@ class RecoverTest extends RecoverFixture {
         List<String> safety = kept.stream().filter(set -> !set.equals(newSet)).toList();
         String saved = ran.json().get("return_set").asString();
         assertTrue(safety.contains(saved), kept.toString());
-        String sets = "--set " + saved + " --not-in " + newSet;
-        assertTrue(ran.next().get(2).contains(sets), ran.next().toString());
+        assertTrue(ran.json().get("undo").toString().contains("--to " + saved), ran.shown());
     }
 
     @Test

@@ -126,7 +126,7 @@ class ResetTest extends ModelFixture {
         for (String part :
                 List.of(
                         "has accepted 2 writes since",
-                        "Data loss All writes since then. Discards the data of a, b, c.",
+                        "Data loss All writes since then. The data of a, b, c is set aside.",
                         "cluster-reset.md, Keep the new cluster")) {
             assertTrue(screen.contains(part), screen);
         }

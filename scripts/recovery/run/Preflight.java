@@ -312,44 +312,55 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         if (isDrill) {
             now().etcds().forEach(etcd -> trialRestore(etcd).ifPresent(proposals::add));
         }
-        List<String> failures = new ArrayList<>();
-        boolean isPermanent = false;
         try {
             etcdVolumes().stream().findFirst().ifPresent(this::trySnapshot);
             proposals.forEach(this::tryChanges);
             List<Volume> detached = volumesToDetach();
             detached.forEach(volume -> writer.tryDetach(volume.id()));
             // The AWS CLI will detach them. One call shows that it works and has credentials.
-            detached.stream().findFirst().flatMap(nodes::checkDetach).ifPresent(failures::add);
+            Optional<String> ofCli = detached.stream().findFirst().flatMap(nodes::checkDetach);
+            String advice = "Check that the AWS CLI works here: aws sts get-caller-identity";
+            return dryRuns(ofCli, ofCli.flatMap(this::accessAdvice).orElse(advice));
         } catch (AwsFailure failure) {
             if (failure.kind() == AwsFailure.Kind.EXPIRED) {
                 throw failure; // It says nothing about the permissions.
             }
-            failures.add(failure.getMessage());
-            isPermanent = failure.permanent().isPresent();
+            return dryRuns(Optional.of(failure.getMessage()), adviceAfter(failure));
         }
-        return new Check(
-                "EC2 dry runs",
-                failures,
-                Remedy.of(isPermanent ? "" : remedy(String.join(" ", failures))),
-                true);
     }
 
-    private String remedy(String failure) {
+    private static Check dryRuns(Optional<String> failure, String advice) {
+        return new Check("EC2 dry runs", failure.stream().toList(), Remedy.of(advice), true);
+    }
+
+    /** Empty if the message says what to do. */
+    private String adviceAfter(AwsFailure failure) {
+        if (failure.permanent().isPresent()) {
+            return "";
+        }
+        boolean isQuota = failure.code().endsWith("LimitExceeded");
+        String ifRefused =
+                isQuota
+                        ? "The account has reached a quota. Raise it in Service Quotas, and run recover again."
+                        : "";
+        return accessAdvice(failure.getMessage()).orElse(failure.advice(ifRefused));
+    }
+
+    private Optional<String> accessAdvice(String failure) {
         if (failure.contains("UnauthorizedOperation")) {
-            return "recover --iam-policy prints the permissions that a recovery needs.";
+            return Optional.of(
+                    "recover --iam-policy prints the permissions that a recovery needs.");
         }
         // EC2 reports a wrong clock as AuthFailure, like a wrong key.
         boolean isClockWrong =
                 now().machines()
-                        .anyMatch(machine ->
-                                Duration.between(machine.time(), now().time())
-                                                .abs()
-                                                .compareTo(MAX_CLOCK_SKEW)
-                                        > 0);
-        return isClockWrong || failure.contains("RequestExpired")
-                ? "Check this machine's clock with date -u. AWS rejects a request that is more than five minutes off."
-                : "Check that the AWS CLI works here: aws sts get-caller-identity";
+                        .map(machine -> Duration.between(machine.time(), now().time()).abs())
+                        .anyMatch(skew -> skew.compareTo(MAX_CLOCK_SKEW) > 0);
+        return Optional.of(
+                        "Check this machine's clock with date -u. AWS rejects a request that is more than five minutes off.")
+                .filter(_ ->
+                        isClockWrong && failure.contains("AuthFailure")
+                                || failure.contains("RequestExpired"));
     }
 
     private List<FailedVolume> toRetire() {

@@ -36,6 +36,7 @@ import scripts.recovery.state.Machine;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.MemberHealth;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.VolumeUsers;
 
 import sets.RecoveryPoint;
@@ -116,7 +117,7 @@ public record Advice(
     }
 
     private boolean hasDoubt(ProblemCode code) {
-        return run.plan().strategy().doubts().stream().anyMatch(doubt -> doubt.code() == code);
+        return run.plan().strategy().hasDoubt(code);
     }
 
     private void offerAbort() {
@@ -171,12 +172,22 @@ public record Advice(
     private Optional<String> comparison() {
         Optional<String> before = run.record().safetySet();
         Optional<String> after = run.newSet();
-        if (before.isEmpty() || after.isEmpty()) {
+        if (before.isEmpty() || after.isEmpty() || !mayHaveReplacedWrites()) {
             return Optional.empty();
         }
         List<String> command = List.of("inspect-snapshot", "--cluster", cluster());
         List<String> sets = List.of("--set", before.get(), "--not-in", after.get());
         return Optional.of(commands.of(command, List.of("--etcd", "main"), sets));
+    }
+
+    /** Otherwise the kept data is known to include that of the old volumes. */
+    private boolean mayHaveReplacedWrites() {
+        Optional<Rebuild> done = run.record().of("main").rebuilt();
+        return done.isEmpty()
+                || done.get().isGoBack()
+                || done.get().isFromTrashcan()
+                || !run.firstPlan().strategy().doubts().isEmpty()
+                || !run.plan().lostCopies("main").isEmpty();
     }
 
     private String afterRestore() {
@@ -269,6 +280,10 @@ public record Advice(
                 suggestRemovingCause();
                 halt.workaround().ifPresent(this::suggestWorkaround);
                 report.next(commands.same(List.of()));
+            }
+            case NODE_NOT_LAUNCHED -> {
+                report.next(commands.same(List.of()));
+                report.next(read("restore-troubleshooting.md", "A node does not launch"));
             }
             case NO_SNAPSHOT -> report.next(listing());
             case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));

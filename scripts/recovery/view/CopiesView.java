@@ -44,7 +44,11 @@ record CopiesView(RecoveryPlan plan) {
                                 rows.values().stream().limit(MOST_ROWS).toList()));
             }
         }
-        List<Row> others = excluded().stream().map(Excluded::row).toList();
+        List<Row> others =
+                excluded().stream()
+                        .filter(copy -> !isAfterRecoveryPoint(copy))
+                        .map(Excluded::row)
+                        .toList();
         if (!others.isEmpty()) {
             blocks.add(new Rows("Copies that may have other writes", others));
         }
@@ -170,6 +174,13 @@ record CopiesView(RecoveryPlan plan) {
                         new Excluded(each.etcd(), each.name(), RecoverReport.word(each.standing())))
                 .distinct()
                 .toList();
+    }
+
+    /** The recovery point already says that the copies after it are not kept. */
+    private boolean isAfterRecoveryPoint(Excluded copy) {
+        return plan.copies().excluded().stream()
+                .filter(each -> each.name().equals(copy.name))
+                .allMatch(each -> each.is(ListedCopy.Standing.UNREAD) && each.key().isEmpty());
     }
 
     void fillExcluded(ArrayNode json) {

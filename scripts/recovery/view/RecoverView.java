@@ -25,6 +25,7 @@ import scripts.recovery.state.Check;
 import scripts.recovery.state.MemberDisk;
 import scripts.recovery.state.Members;
 import scripts.recovery.state.Node;
+import scripts.recovery.state.Observation;
 import scripts.recovery.state.Rebuild;
 import scripts.recovery.state.RecoveryRecord.Status;
 
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Shows a run as a table.
@@ -61,6 +63,8 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         }
         if (hasStopped(report)) {
             text.print(new LastLines(run).afterStop(failure.map(each -> each.problem().summary())));
+        } else if (isDone(report)) {
+            result(report).forEach(text::print);
         }
     }
 
@@ -83,6 +87,10 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
                 new LastLines(run)
                         .beforePrompt(report, points(report, label -> !label.equals(S3_BACKUP))));
         return blocks;
+    }
+
+    private boolean isDone(EtcdReport report) {
+        return run.isApplying() && report.outcome() == Outcome.DONE;
     }
 
     private boolean hasStopped(EtcdReport report) {
@@ -144,7 +152,11 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         boolean canConfirm = showsPlan() && !isRefused;
         blocks.addAll(doubtView.blocks(canConfirm));
         if (showsPlan()) {
-            plan.down().forEach(etcd -> lostVolumes(etcd).ifPresent(blocks::add));
+            plan.down()
+                    .forEach(etcd ->
+                            causeOutsideNodes(etcd)
+                                    .map(text -> labelled("Cause", text))
+                                    .ifPresent(blocks::add));
         }
         blocks.addAll(
                 causeView.blocks(
@@ -153,16 +165,18 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
                         hasStopped(report) ? "Advice" : "Next"));
         if (showsPlan()) {
             blocks.addAll(points(report, S3_BACKUP::equals));
-        } else if (!plan.hasWork() && (run.isApplying() || !common.first().isEmpty())) {
+        } else if (!plan.hasWork()
+                && !isDone(report)
+                && (run.isApplying() || !common.first().isEmpty())) {
             blocks.addAll(points(report, label -> true));
         }
         blocks.addAll(new CopiesView(plan).blocks());
         blocks.addAll(etcds(causes));
-        if (run.isApplying()) {
-            blocks.add(result(report));
-        } else if (causes.isEmpty()) {
+        if (hasStopped(report)) {
+            blocks.add(new Rows("", new Aftermath(run).rows()));
+        } else if (causes.isEmpty() && !isDone(report)) {
             blocks.add(checkResults());
-        } else if (run.hasSavedLogs()) {
+        } else if (run.hasSavedLogs() && !isDone(report)) {
             blocks.add(labelled("Logs", run.evidence().toString()));
         }
         List<Row> stopped = run.stopped().lines().stream().map(Row::of).toList();
@@ -176,21 +190,25 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         return blocks;
     }
 
-    /** No node reports this cause, because it has nothing to start. */
-    private Optional<Rows> lostVolumes(String etcd) {
-        Members members = new Members(etcd, run.now());
-        List<String> lost = new ArrayList<>();
-        for (MemberDisk disk : run.now().disks(etcd, members::isEmpty)) {
-            lost.add(
-                    disk.member()
-                            + (disk.is(MemberDisk.Kind.MISSING)
-                                    ? " has no volume"
-                                    : " has a blank volume"));
+    /** No node reports these, because none has a fault. */
+    private Optional<String> causeOutsideNodes(String etcd) {
+        Observation now = run.now();
+        if (now.serves(etcd)) {
+            return Optional.of(etcd + " has a quorum, but another copy has later writes.")
+                    .filter(_ -> run.plan().strategy().replacesStaleQuorum(etcd, now));
         }
-        return Optional.of(
-                        labelled(
-                                "Cause", etcd + " has no quorum: " + String.join(", ", lost) + "."))
-                .filter(_ -> !lost.isEmpty() && !run.now().serves(etcd));
+        List<String> lost = new ArrayList<>();
+        for (MemberDisk disk : now.disks(etcd)) {
+            if (disk.is(MemberDisk.Kind.MISSING)) {
+                lost.add(disk.member() + " has no volume");
+            } else if (new Members(etcd, now).isEmpty(disk)) {
+                lost.add(disk.member() + " has a blank volume");
+            } else if (now.placement(etcd).absent().contains(disk)) {
+                lost.add(disk.member() + " has no running node");
+            }
+        }
+        return Optional.of(etcd + " has no quorum: " + String.join(", ", lost) + ".")
+                .filter(_ -> !lost.isEmpty());
     }
 
     /** Those that no other block shows. */
@@ -322,33 +340,19 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         return blocks;
     }
 
-    /** What a run that has taken steps leaves behind. */
-    private Rows result(EtcdReport report) {
+    /** The last screen: what was kept, what was lost, and where the old data is. */
+    private List<Rows> result(EtcdReport report) {
+        List<Rows> blocks = points(report, label -> !label.equals(S3_BACKUP));
         List<Row> rows = new ArrayList<>();
-        List<String> revisions = new ArrayList<>();
-        for (EtcdCluster etcd : run.now().etcds()) {
-            OptionalLong now = run.now().revision(etcd.etcd());
-            run.record()
-                    .of(etcd.etcd())
-                    .revisionBefore()
-                    .filter(before -> now.isPresent())
-                    .map(before ->
-                            etcd.etcd() + " " + before + " before, " + now.getAsLong() + " now")
-                    .ifPresent(revisions::add);
+        if (blocks.size() == 1 && blocks.getFirst().title().isEmpty()) {
+            rows.addAll(blocks.getFirst().rows());
+            blocks = List.of();
         }
-        if (!revisions.isEmpty()) {
-            rows.add(Row.labelled("Revisions", String.join("; ", revisions)));
+        rows.add(Row.labelled("Kubernetes API", new LastLines(run).api()));
+        rows.addAll(new Aftermath(run).rows());
+        if (!problems(report).isEmpty()) {
+            rows.add(Row.labelled("Still to do", "See Follow-up above."));
         }
-        if (!hasStopped(report)) {
-            rows.add(Row.labelled("Kubernetes API", new LastLines(run).api()));
-        }
-        run.newSet()
-                .ifPresent(set -> rows.add(Row.labelled("New snapshots", "Snapshot set " + set)));
-        new WayBack(run.now())
-                .sets()
-                .forEach(set -> rows.add(Row.labelled("Replaced data", "Snapshot set " + set)));
-        rows.add(Row.labelled("Evidence", run.evidence().toString()));
-        rows.add(Row.labelled(" ", "It can contain every Secret. Delete it after the incident."));
-        return new Rows("", rows);
+        return Stream.concat(blocks.stream(), Stream.of(new Rows("", rows))).toList();
     }
 }

@@ -1,4 +1,5 @@
 //SOURCES Advice.java
+//SOURCES Aftermath.java
 //SOURCES CauseView.java
 //SOURCES CopiesView.java
 //SOURCES CostView.java
