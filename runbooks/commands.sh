@@ -824,7 +824,7 @@ fetch_wal() ( # folder, node, volume, token
 )
 
 # Copies a member's files to FOLDER/data.
-fetch_member() { # folder, node, volume, token, [wal]
+fetch_member() { # folder, node, volume, token, [Raft index]
     mkdir "$1/data" || return
     { call_node "$2" member_files "$3" "$4" ${5:-} && : >"$1/complete"; } | tar -xzf - -C "$1/data" && rm "$1/complete" 2>/dev/null
 }

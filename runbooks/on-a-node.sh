@@ -1800,19 +1800,25 @@ data_files() ( # token, [wal]
         find "$folder/member/${2:-}" -type f ! -path '*[!A-Za-z0-9_./=-]*' '(' -name db -o -name '*.snap' -o -name '*.wal' ')'
 )
 
-# Leaves out the WAL files before the one with the database's last entry. The second half of a name is the file's first index.
-without_applied_wals() ( # database, output of data_files
-    applied=$([ ! -s "$1" ] || check_database "$1" | sed -n 's/^applied=//p')
-    printf '%s\n' "$2" | LC_ALL=C sort -r | awk -v applied="x$(printf %016x "${applied:-0}")" '
+# Leaves out the WAL files before the one with this entry, except for so many. The second half of a name is the file's first index.
+without_earlier_wals() { # output of data_files, Raft index, number of earlier files
+    printf '%s\n' "$1" | LC_ALL=C sort -r | awk -v entry="x$(printf %016x "$2")" -v earlier="$3" '
         !/\/wal\/[0-9a-f]+-[0-9a-f]+\.wal$/ { print; next }
-        !has_enough { print; has_enough = "x" substr($0, length($0) - 19, 16) <= applied }'
-)
+        reached <= earlier { print; reached += ("x" substr($0, length($0) - 19, 16) <= entry) }'
+}
 
-# Prints a compressed archive of a member without a quorum: its database with the WAL that continues it, or else its whole WAL.
-member_files() ( # volume, token, [wal]
+# Prints a compressed archive of a member without a quorum: its database, and the WAL that continues it. With a Raft index, it has only
+# the WAL for another database that ends there, and one earlier file, which shows whether both have the same history.
+member_files() ( # volume, token, [Raft index]
     is_strict || { strictly member_files "$@"; exit; }
-    enter_volume "$1" && files=$(data_files "$2" "${3:-}") || exit
-    [ -n "${3:-}" ] || files=$(without_applied_wals "$(data_folder "$2")/member/snap/db" "$files") || exit
+    enter_volume "$1" && files=$(data_files "$2" "${3:+wal}") || exit
+    if [ -n "${3:-}" ]; then
+        files=$(without_earlier_wals "$files" "$3" 1) || exit
+    else
+        database=$(data_folder "$2")/member/snap/db
+        applied=$([ ! -s "$database" ] || check_database "$database" | sed -n 's/^applied=//p')
+        files=$(without_earlier_wals "$files" "${applied:-0}" 0) || exit
+    fi
     size=$(printf %s "$files" | xargs -r stat -c %s | awk '{ sum += $1 } END { printf "%.0f", sum }')
     [ -z "$files" ] || cd "$(data_folder "$2")" || exit
     # An etcd that keeps restarting touches its files, which tar reports with status 1.

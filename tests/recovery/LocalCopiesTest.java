@@ -69,4 +69,17 @@ class LocalCopiesTest extends ModelFixture {
 
         assertTrue(ran.shown().contains("the node sent a link or a special file"), ran.shown());
     }
+
+    @Test
+    void the_whole_WAL_is_fetched_if_its_end_does_not_prove_that_it_continues_the_backup() {
+        outage.nodes
+                .on(call -> call.is("fetch_member") && !call.arguments().getLast().equals("0"))
+                .after(call ->
+                        assertDoesNotThrow(() ->
+                                Files.move(
+                                        Path.of(call.argument(0), "data/member/wal"),
+                                        Path.of(call.argument(0), "gone"))));
+
+        assertRecovers(Combination.ALL);
+    }
 }

@@ -214,7 +214,9 @@ class NodeFilesTest {
                 "member_files vol-1 token-old %s | tar -tzf - | sed -n 's,member/wal/,,p' | sort";
 
         assertEquals(names, shell(listing.formatted("")).lines().toList());
-        assertEquals(3, shell(listing.formatted("wal")).lines().count());
+        assertEquals(names, shell(listing.formatted(0xe0000)).lines().toList());
+        assertEquals(3, shell(listing.formatted(0xe0000 - 1)).lines().count());
+        assertEquals(3, shell(listing.formatted(0)).lines().count());
     }
 
     @Test

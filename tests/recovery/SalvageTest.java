@@ -164,7 +164,7 @@ class SalvageTest {
     /** A new copy of the killed member's files, as a node sends them. */
     private Path copy() throws Exception {
         shell(
-                "rm -rf copy && mkdir -p copy/data && for part in '' wal; do member_files member . $part | tar -xzf - -C copy/data || exit; done");
+                "rm -rf copy && mkdir -p copy/data && for index in '' 0; do member_files member . $index | tar -xzf - -C copy/data || exit; done");
         return folder.resolve("copy");
     }
 

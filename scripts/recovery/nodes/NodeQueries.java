@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -73,18 +74,6 @@ public final class NodeQueries {
 
     private final Consumer<String> progress;
     private Set<Silence> knownSilent = Set.of();
-
-    /** Which of a member's files are meant. */
-    public enum Part {
-        /** The database, and the WAL from its last entry on. */
-        DATA,
-        /** The whole WAL, for another database. */
-        WAL;
-
-        private List<String> arguments() {
-            return this == DATA ? List.of() : List.of(name().toLowerCase(Locale.ROOT));
-        }
-    }
 
     /**
      * @param progress is told how far a transfer is
@@ -301,20 +290,29 @@ public final class NodeQueries {
      * Copies the last two WAL files, compressed, to FOLDER/2.gz and 1.gz. Returns why that failed.
      */
     public Optional<String> fetchWal(String etcd, MemberDisk member, String token, Path folder) {
-        return fetch("fetch_wal", etcd, member, token, Part.DATA, folder);
+        return fetch("fetch_wal", etcd, member, token, OptionalLong.empty(), folder);
     }
 
-    /** Copies a member's data directory to FOLDER/data. Returns why that failed. */
+    /**
+     * Copies a member's data directory to FOLDER/data. Returns why that failed.
+     *
+     * @param walFrom set if only the WAL is needed, for a database that ends at this Raft index
+     */
     public Optional<String> fetchMember(
-            String etcd, MemberDisk member, String token, Part part, Path folder) {
-        return fetch("fetch_member", etcd, member, token, part, folder);
+            String etcd, MemberDisk member, String token, OptionalLong walFrom, Path folder) {
+        return fetch("fetch_member", etcd, member, token, walFrom, folder);
     }
 
     private Optional<String> fetch(
-            String function, String etcd, MemberDisk member, String token, Part part, Path folder) {
+            String function,
+            String etcd,
+            MemberDisk member,
+            String token,
+            OptionalLong walFrom,
+            Path folder) {
         List<String> call =
                 call(
-                        part.arguments(),
+                        walFrom.stream().mapToObj(Long::toString).toList(),
                         function,
                         folder.toString(),
                         member.nodeId(),

@@ -7,7 +7,6 @@ import image.Flaw;
 
 import scripts.recovery.copies.Readings;
 import scripts.recovery.nodes.NodeQueries;
-import scripts.recovery.nodes.NodeQueries.Part;
 import scripts.recovery.state.Halt;
 import scripts.recovery.state.LocalCopy;
 import scripts.recovery.state.MemberDisk;
@@ -22,13 +21,16 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Copies a member's files to this machine, once per run, and joins its WAL with a database. The
  * files on the node stay as they are.
  */
 final class MemberCopies {
-    private record Fetched(String location, Part part) {}
+    private static final OptionalLong WHOLE_WAL = OptionalLong.of(0);
+
+    private record Fetched(String location, OptionalLong walFrom) {}
 
     private final NodeQueries nodes;
     private final Databases databases;
@@ -86,7 +88,32 @@ final class MemberCopies {
     private Readings.Salvaged join(
             String etcd, MemberDisk member, String token, Optional<LocalCopy> base)
             throws Halt, IOException {
-        Path files = files(etcd, member, token, base.isEmpty() ? Part.DATA : Part.WAL);
+        if (base.isEmpty()) {
+            return join(etcd, member, token, base, OptionalLong.empty());
+        }
+        if (!fetched.containsKey(new Fetched(member.locationOf(token), WHOLE_WAL))) {
+            try {
+                return join(
+                        etcd,
+                        member,
+                        token,
+                        base,
+                        OptionalLong.of(base.get().contents().applied()));
+            } catch (Flaw _) {
+                // Under a quota alarm, the database's last writes can be many WAL files back.
+            }
+        }
+        return join(etcd, member, token, base, WHOLE_WAL);
+    }
+
+    private Readings.Salvaged join(
+            String etcd,
+            MemberDisk member,
+            String token,
+            Optional<LocalCopy> base,
+            OptionalLong walFrom)
+            throws Halt, IOException {
+        Path files = files(etcd, member, token, walFrom);
         // The state file describes only the data that it starts.
         String version = member.starts(token) ? member.state().version() : versionOf(files, base);
         return Salvaging.join(files, version, base.map(databases::sourceOf), databases.newFolder());
@@ -100,9 +127,9 @@ final class MemberCopies {
         return Files.isRegularFile(database) ? DatabaseFile.clusterVersion(database) : "";
     }
 
-    private Path files(String etcd, MemberDisk member, String token, Part part)
+    private Path files(String etcd, MemberDisk member, String token, OptionalLong walFrom)
             throws Halt, IOException {
-        Fetched files = new Fetched(member.locationOf(token), part);
+        Fetched files = new Fetched(member.locationOf(token), walFrom);
         if (!fetched.containsKey(files)) {
             databases.announce(files.location);
             fetched.put(
@@ -110,7 +137,7 @@ final class MemberCopies {
                     ReadFailures.fetch(
                             files.location,
                             databases,
-                            into -> nodes.fetchMember(etcd, member, token, part, into)));
+                            into -> nodes.fetchMember(etcd, member, token, walFrom, into)));
         }
         return fetched.get(files);
     }
