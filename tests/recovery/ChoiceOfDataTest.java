@@ -385,4 +385,30 @@ class ChoiceOfDataTest extends ModelFixture {
     private static void damageDatabaseIn(Path fetched) {
         assertDoesNotThrow(() -> Files.write(MemberFiles.database(fetched), new byte[16384]));
     }
+
+    @Test
+    void a_volume_that_an_interrupted_recovery_has_created_can_be_the_only_survivor()
+            throws Exception {
+        start("CURRENT CURRENT NO_VOLUME", "OLDER", "OLDER");
+        outage.mayStopApi = true;
+        String[] command = confirming();
+        outage.nodes.on(_ -> haveAllData()).nth(1).after(_ -> outage.nodes.kill());
+        assertTrue(outage.nodes.unlessKilled(() -> outage.recover(command)).isEmpty());
+        outage.account.cloud().clock().advance(Duration.ofHours(2));
+        outage.main().put("/k/late");
+        String node = outage.nodes.member("main", "c").node();
+        outage.nodes.allowLaunch(outage.account.now().instance(node));
+        outage.nodes.terminate(node);
+        List.of(RecoverFixture.main("a"), RecoverFixture.main("b")).forEach(this::delete);
+
+        confirm().mustEnd("done", 0);
+
+        assertTrue(outage.main().keys().contains("/k/late"), outage.main().keys().toString());
+    }
+
+    private boolean haveAllData() {
+        List<Member> members = outage.nodes.members("main");
+        return members.size() == 3
+                && members.stream().allMatch(member -> member.disk().current().isPresent());
+    }
 }

@@ -16,6 +16,7 @@ import support.RestoreFixture;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -78,5 +79,10 @@ abstract class ModelFixture {
 
     Disk disk(String member) {
         return outage.volumes.disk(RecoverFixture.main(member));
+    }
+
+    void delete(String volume) {
+        outage.account.ec2().detachVolume(request -> request.volumeId(volume));
+        outage.account.deleteVolumes(List.of(volume));
     }
 }

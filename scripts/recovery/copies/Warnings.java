@@ -119,11 +119,23 @@ record Warnings(Inventory inventory, Kept kept) {
                         && !now.serves(etcd())
                         && now.etcd(etcd()).volumes().stream()
                                 .anyMatch(volume -> volume.id().equals(item.name()));
-        if (getsMounted) {
+        if (getsMounted && !isPassedOver(item)) {
             return comparedLater(item, question + "It is checked once a node has mounted it.");
         }
 
         return unread(item, item.name(), question + "It was not read.");
+    }
+
+    /**
+     * Whether the members are switched before this volume gets a node. Once data is staged, that is
+     * decided.
+     */
+    private boolean isPassedOver(Item volume) {
+        Observation now = inventory.now();
+        return kept.is(Kept.Basis.COPY)
+                && now.record().of(etcd()).staged().isEmpty()
+                && now.disks(etcd(), disk -> disk.member().equals(volume.member())).stream()
+                        .anyMatch(now.placement(etcd())::isNeedlessForQuorum);
     }
 
     List<ListedCopy> inRecycleBin(Set<String> ids) {

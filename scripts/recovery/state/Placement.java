@@ -14,12 +14,14 @@ import java.util.Optional;
 /** Which members of an etcd cluster have a node, can still get one, or must be left out. */
 public final class Placement {
     private final Observation now;
+    private final int quorum;
     private final List<MemberDisk> present = new ArrayList<>();
     private final Map<MemberDisk, String> zonesOfAbsent = new LinkedHashMap<>();
     private final List<MemberDisk> leftOut = new ArrayList<>();
 
     Placement(EtcdCluster etcd, Observation now) {
         this.now = now;
+        quorum = etcd.quorum();
         List<MemberDisk> disks = new ArrayList<>(now.disks(etcd.etcd()));
         List<String> holders = now.holders(etcd);
         List<Node> waiting = new ArrayList<>(now.nodes());
@@ -77,6 +79,11 @@ public final class Placement {
 
     public List<MemberDisk> absent() {
         return List.copyOf(zonesOfAbsent.keySet());
+    }
+
+    /** Whether it has no node, and the members that have one are a quorum. */
+    public boolean isNeedlessForQuorum(MemberDisk disk) {
+        return present.size() >= quorum && zonesOfAbsent.containsKey(disk);
     }
 
     /** The absent members whose node was not launched in time, if the others are a quorum. */

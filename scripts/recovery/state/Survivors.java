@@ -22,21 +22,23 @@ public final class Survivors {
 
     public static List<MemberDisk> all(String etcd, Observation now) {
         Placement placement = now.placement(etcd);
-        boolean areEnoughPresent = placement.present().size() >= now.etcd(etcd).quorum();
+
         List<MemberDisk> survivors = new ArrayList<>();
         for (MemberDisk disk : now.disks(etcd)) {
             boolean looksBlank =
                     now.etcd(etcd)
-                            .member(disk.member())
-                            .orElseThrow()
-                            .has(Reason.Code.BLANK_SUSPECT);
+                                    .member(disk.member())
+                                    .orElseThrow()
+                                    .has(Reason.Code.BLANK_SUSPECT)
+                            || disk.volume()
+                                    .filter(volume -> isNewAndEmpty(volume, etcd, now.record()))
+                                    .isPresent();
             // No node would correct a wrong guess before the quorum forms without this volume.
-            boolean staysUnmounted = areEnoughPresent && placement.absent().contains(disk);
+            boolean staysUnmounted = placement.isNeedlessForQuorum(disk);
             boolean mayHaveData =
                     disk.is(Kind.UNMOUNTED)
                             && !now.facts().isBlank(disk.volumeId())
                             && !wasEmptyAtStaging(disk, now.record().of(etcd))
-                            && !isNewAndEmpty(disk.volume().orElseThrow(), etcd, now.record())
                             && (!looksBlank || staysUnmounted);
             if (disk.is(Kind.MEMBER) || mayHaveData) {
                 survivors.add(disk);
