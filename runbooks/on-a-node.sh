@@ -1803,7 +1803,7 @@ data_files() ( # token, [wal]
 # Leaves out the WAL files before the one with this entry, except for so many. The second half of a name is the file's first index.
 without_earlier_wals() { # output of data_files, Raft index, number of earlier files
     printf '%s\n' "$1" | LC_ALL=C sort -r | awk -v entry="x$(printf %016x "$2")" -v earlier="$3" '
-        !/\/wal\/[0-9a-f]+-[0-9a-f]+\.wal$/ { print; next }
+        !/\/member\/wal\/[0-9a-f]+-[0-9a-f]+\.wal$/ { print; next }
         reached <= earlier { print; reached += ("x" substr($0, length($0) - 19, 16) <= entry) }'
 }
 

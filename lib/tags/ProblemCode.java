@@ -247,7 +247,7 @@ public enum ProblemCode implements ReportCode {
     HISTORIES_DIFFER("a copy of the data is from another etcd cluster or history, as after a restore, or its contents do not show that the kept data includes it",
             "if the plan has chosen no copy, or the wrong one, choose one: recover --to NAME"),
     WRITES_NOT_SAVED("damaged or moved files may have later writes than the copy that is used",
-            "keep that volume until you are sure that nothing is missing, because recover leaves the files on it"),
+            "recover does not delete those files; keep them until you are sure that nothing is missing"),
     NO_READABLE_COPY("no member, snapshot or S3 backup has data that can be read",
             "check the Recycle Bin, other regions and accounts, and old versions in the S3 bucket"),
     CERTIFICATE_EXPIRED("a certificate of etcd or of the API server's etcd client has expired", "see runbooks/certificates-expired.md"),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import nodes.EtcdData;
+import nodes.Member;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -312,9 +313,10 @@ class LastLinesTest extends ModelFixture {
                 List.of(
                         "Recovery point  The database of member a",
                         "Data loss       None if member a was up to date.\n",
-                        "Old data        On the volumes, and in snapshot set",
+                        "Old data        In snapshot set",
+                        "the volumes",
                         "Kubernetes API  Up on 3 of 3",
-                        "See Follow-up above.")) {
+                        "Follow-up       Listed above.")) {
             assertTrue(screen.contains(fact), fact + " in\n" + screen);
         }
         assertFalse(screen.contains("--not-in"), screen);
@@ -366,5 +368,16 @@ class LastLinesTest extends ModelFixture {
                 screen.contains("There is not enough capacity.")
                         && screen.contains("A node does not launch"),
                 screen);
+    }
+
+    @Test
+    void the_loss_of_main_stays_on_the_screen_if_events_has_another() {
+        start("CURRENT NO_VOLUME NO_VOLUME", "OLDER", "OLDER");
+        outage.nodes.members("events").stream().map(Member::volume).toList().forEach(this::delete);
+
+        String screen = lastScreen();
+
+        assertTrue(
+                screen.contains("Restore of main") && screen.contains("None if member a"), screen);
     }
 }

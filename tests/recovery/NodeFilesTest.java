@@ -210,8 +210,9 @@ class NodeFilesTest {
                         "0000000000000001-0000000000000002.wal",
                         "0000000000000002-00000000000e0000.wal");
         shell("cd master-vol-1/data/token-old/member/wal && touch " + String.join(" ", names));
+        shell("cd master-vol-1/data/token-old/member/wal && mkdir wal && cp *0.wal wal");
         String listing =
-                "member_files vol-1 token-old %s | tar -tzf - | sed -n 's,member/wal/,,p' | sort";
+                "member_files vol-1 token-old %s | tar -tzf - | sed -n 's,^member/wal/0,0,p' | sort";
 
         assertEquals(names, shell(listing.formatted("")).lines().toList());
         assertEquals(names, shell(listing.formatted(0xe0000)).lines().toList());

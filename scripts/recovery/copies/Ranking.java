@@ -51,14 +51,14 @@ public final class Ranking {
 
     /** Best first. */
     public List<DataCopy> copies() {
-        List<DataCopy> included =
+        List<DataCopy> behind =
                 current.stream()
-                        .filter(copy -> copy.isRead() && !copy.isOfMember() && isInSurvivor(copy))
+                        .filter(this::isBehindSurvivor)
                         .sorted(BY_PROGRESS.reversed().thenComparing(DataCopy::kind))
                         .toList();
         List<DataCopy> ordered =
-                newestFirst(copies.stream().filter(copy -> !included.contains(copy)).toList());
-        ordered.addAll(included);
+                newestFirst(copies.stream().filter(copy -> !behind.contains(copy)).toList());
+        ordered.addAll(behind);
         ordered.sort(
                 Comparator.comparing(this::isCurrent)
                         .thenComparing(this::isUsable)
@@ -66,6 +66,13 @@ public final class Ranking {
                         .thenComparing(this::isAbandoned)
                         .reversed());
         return ordered;
+    }
+
+    private boolean isBehindSurvivor(DataCopy copy) {
+        return copy.isRead()
+                && survivors().stream()
+                        .anyMatch(each ->
+                                each.includes(copy) && !(copy.isOfMember() && copy.includes(each)));
     }
 
     private static List<DataCopy> newestFirst(List<DataCopy> all) {

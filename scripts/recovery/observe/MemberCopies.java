@@ -131,7 +131,8 @@ final class MemberCopies {
             throws Halt, IOException {
         Fetched files = new Fetched(member.locationOf(token), walFrom);
         if (!fetched.containsKey(files)) {
-            databases.announce(files.location);
+            databases.announce(
+                    walFrom.isPresent() ? "the WAL of " + files.location : files.location);
             fetched.put(
                     files,
                     ReadFailures.fetch(

@@ -26,7 +26,7 @@ import java.util.Optional;
 public record HungNodes(Ec2Queries ec2, Ec2Writer writer) {
     /**
      * A forced stop first tries a clean shutdown, which a hanging volume blocks (EC2 User Guide,
-     * "BestCopy for stopping an instance").
+     * "Methods for stopping an instance").
      */
     private static final Duration CLEAN_SHUTDOWN = Duration.ofMinutes(1);
 

@@ -338,7 +338,8 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
         if (failure.permanent().isPresent()) {
             return "";
         }
-        boolean isQuota = failure.code().endsWith("LimitExceeded");
+        boolean isQuota =
+                failure.isOfSnapshotQuota() || failure.code().equals("VolumeLimitExceeded");
         String ifRefused =
                 isQuota
                         ? "The account has reached a quota. Raise it in Service Quotas, and run recover again."

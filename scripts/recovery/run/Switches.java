@@ -77,11 +77,9 @@ record Switches(
                 }
             }
             boolean leadsBack = !intact.isEmpty() && MemberDisk.areOfOneCluster(intact);
-            String what =
-                    leadsBack
-                            ? "Saved " + etcd
-                            : "There is no way back to the data of " + etcd + ". It is kept";
-            nodes.progress().accept(what + " in snapshot set " + report.runId());
+            String caveat = leadsBack ? "" : ", which cannot be restored as it is";
+            nodes.progress()
+                    .accept("Saved " + etcd + " in snapshot set " + report.runId() + caveat);
             seen.record()
                     .of(etcd)
                     .savedReplacedData(Optional.of(report.runId()).filter(set -> leadsBack));

@@ -3,6 +3,8 @@ package scripts.recovery.view;
 import report.Row;
 
 import scripts.recovery.run.RecoveryRun;
+import scripts.recovery.state.Rebuild;
+import scripts.recovery.state.VolumeRepair;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,15 +24,28 @@ record Aftermath(RecoveryRun run) {
         return rows;
     }
 
-    /** Empty unless the data of a member was replaced. */
+    /** Empty unless the data or the volume of a member was replaced. */
     private Optional<String> oldData() {
-        List<String> sets = new WayBack(run.now()).sets();
-        if (!sets.isEmpty()) {
-            return Optional.of("On the volumes, and in snapshot set " + String.join(" and ", sets));
+        List<String> places = new ArrayList<>();
+        for (Rebuild done : run.record().finishedRebuilds()) {
+            if (!done.discarded().isEmpty()) {
+                places.add(
+                        "the volumes of "
+                                + done.etcd()
+                                + " ("
+                                + String.join(", ", done.discarded())
+                                + ")");
+            }
         }
-        boolean hasReplaced =
-                run.record().finishedRebuilds().stream()
-                        .anyMatch(done -> !done.discarded().isEmpty());
-        return Optional.of("On the volumes, next to the new data").filter(_ -> hasReplaced);
+        run.record().etcds().stream()
+                .flatMap(etcd -> etcd.volumeRepairs().stream())
+                .filter(repair -> repair.stage() == VolumeRepair.Stage.RETIRING)
+                .forEach(repair -> places.add(repair.volume()));
+        List<String> sets = new WayBack(run.now()).sets();
+        if (sets.isEmpty() && !places.isEmpty()) {
+            sets = run.record().safetySet().stream().toList();
+        }
+        places.addAll(0, sets.stream().map("snapshot set "::concat).toList());
+        return Optional.of("In " + String.join(", and ", places)).filter(_ -> !places.isEmpty());
     }
 }

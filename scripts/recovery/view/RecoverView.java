@@ -33,6 +33,7 @@ import tags.ProblemCode;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -342,7 +343,9 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
 
     /** The last screen: what was kept, what was lost, and where the old data is. */
     private List<Rows> result(EtcdReport report) {
-        List<Rows> blocks = points(report, label -> !label.equals(S3_BACKUP));
+        List<Rows> blocks = new ArrayList<>(points(report, label -> !label.equals(S3_BACKUP)));
+        // A small screen must keep main.
+        blocks.sort(Comparator.comparing(block -> block.title().contains("main")));
         List<Row> rows = new ArrayList<>();
         if (blocks.size() == 1 && blocks.getFirst().title().isEmpty()) {
             rows.addAll(blocks.getFirst().rows());
@@ -351,7 +354,7 @@ public record RecoverView(RecoveryRun run, Console console, Optional<Foreseen> f
         rows.add(Row.labelled("Kubernetes API", new LastLines(run).api()));
         rows.addAll(new Aftermath(run).rows());
         if (!problems(report).isEmpty()) {
-            rows.add(Row.labelled("Still to do", "See Follow-up above."));
+            rows.add(Row.labelled("Follow-up", "Listed above."));
         }
         return Stream.concat(blocks.stream(), Stream.of(new Rows("", rows))).toList();
     }
