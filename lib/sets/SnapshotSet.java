@@ -11,8 +11,11 @@ import java.util.Optional;
 
 import account.Snapshot;
 import cluster.EtcdCluster;
+import tags.Membership;
 import tags.OwnTags;
 import tags.Worded;
+import cluster.Facts;
+import cluster.SnapshotSource;
 import cluster.Verdict;
 import sets.SnapshotPlan.Source;
 import account.SnapshotRecord;
@@ -141,6 +144,31 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
     public boolean isMaybeEmpty() {
         long maybeEmpty = parts.stream().filter(p -> SnapshotRecord.isMaybeEmpty(p.snapshot)).count();
         return maybeEmpty > 0 && parts.size() - maybeEmpty < quorum();
+    }
+
+    /**
+     * The last snapshot of the members' earlier volumes, if those of this set may have been blank. Other tools do not record that, and
+     * a deleted volume no longer shows how it was created.
+     */
+    public Optional<Snapshot> beforeReplacement(Facts facts) {
+        List<Snapshot> earlier = parts.stream().flatMap(part -> beforeReplacement(part, facts).stream()).toList();
+        return earlier.stream().max(Comparator.comparing(Snapshot::startAt)).filter(_ -> parts.size() - earlier.size() < quorum());
+    }
+
+    private Optional<Snapshot> beforeReplacement(Part part, Facts facts) {
+        Snapshot snapshot = part.snapshot;
+        boolean isRecorded = snapshot.record().set().isPresent() || snapshot.tags().containsKey(OwnTags.RESTORE);
+        if (isRecorded || !facts.isGone(snapshot.source())) {
+            return Optional.empty();
+        }
+        Instant first = Times.earliest(facts.snapshotsOf(snapshot.source()), Snapshot::startAt).orElse(snapshot.startAt());
+        boolean hasServed = facts.served().getOrDefault(etcd, Instant.MIN).isAfter(first);
+        if (hasServed || snapshot.startAt().isAfter(first.plus(SnapshotRecord.SETTLED))) {
+            return Optional.empty();
+        }
+        return facts.snapshots().values().stream().filter(each -> each.isCompleted() && each.startAt().isBefore(first))
+                .filter(each -> SnapshotSource.isOfMember(each, cluster, new Membership(etcd, part.member), facts))
+                .max(Comparator.comparing(Snapshot::startAt));
     }
 
     /** Whether prune-snapshots has begun to delete the set. Nobody knows what is left of it a moment later. */

@@ -92,6 +92,8 @@ public final class SnapshotSets {
         List<SnapshotSet> all = new ArrayList<>();
         new OtherTools(cluster, sets, SavedData.of(used), facts).newest()
                 .ifPresent(newest -> all.addAll(upTo(newest, cluster, used)));
+        all.stream().flatMap(set -> set.beforeReplacement(used).stream()).distinct().toList()
+                .forEach(last -> all.addAll(upTo(last, cluster, used)));
         for (String name : begun) {
             if (used.snapshots().containsKey(name) && all.stream().noneMatch(set -> set.set().equals(name))) {
                 all.addAll(upTo(used.snapshots().get(name), cluster, used));
