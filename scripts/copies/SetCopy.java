@@ -2,6 +2,7 @@ package scripts.copies;
 
 import account.Snapshot;
 
+import aws.AwsFailure;
 import aws.Connection;
 
 import change.Lookout;
@@ -108,17 +109,36 @@ public final class SetCopy {
                 new PlanRunner(ops, options).showOrApply(proposal, lookout, guard, copier);
         copier.labelsLeftOut().forEach(ops.report()::add);
 
-        // An earlier run may have made all copies, and ended before it locked them.
+        // An earlier run may have started all copies, and ended before they were completed and
+        // locked.
         boolean wasComplete =
                 result.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty();
         if (options.isYes() && wasComplete) {
             List<String> copies =
                     first.plan().changes().stream().map(PlannedChange::resource).toList();
+            awaitEarlierRun(copier);
             String permission = "ec2:DescribeLockedSnapshots";
             copier.finishLocks(
                     copies, why -> ops.loader().noteUnknown(chosen.name(), why, permission));
         }
         return result;
+    }
+
+    private void awaitEarlierRun(SnapshotCopier copier) {
+        try {
+            existing.stream()
+                    .filter(Snapshot::isPending)
+                    .map(Snapshot::id)
+                    .forEach(copier::awaitCompletion);
+        } catch (AwsFailure failure) {
+            String again = ops.commands().same(List.of());
+            throw ops.awsErrors()
+                    .unfinished(
+                            "The copy of snapshot set " + chosen.name(),
+                            failure,
+                            Outcome.PARTIAL,
+                            again);
+        }
     }
 
     /**

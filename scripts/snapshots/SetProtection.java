@@ -25,6 +25,7 @@ import report.Outcome;
 import report.Problem;
 
 import sets.KeepUntil;
+import sets.OtherTools;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
@@ -125,7 +126,9 @@ public final class SetProtection {
         String summary =
                 "no snapshot set has this name; found in %s: %s"
                         .formatted(report.region(), existing.nearestInWords(request.set()));
-        Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, request.set(), summary);
+        Problem problem =
+                OtherTools.refusalOf(request.set(), "protected")
+                        .orElse(Problem.error(ProblemCode.NO_SNAPSHOT, request.set(), summary));
         return ops.refuse(List.of(problem), listCommand());
     }
 
@@ -144,7 +147,9 @@ public final class SetProtection {
                     return without(each -> KeepUntil.inEffect(List.of(each), until).isPresent());
                 };
         if (protect("tag", tags, id -> writer.tag(List.of(id), tags), unprotected)) {
-            ops.say("The snapshot set is protected for at least " + KeepTime.inWords(time));
+            ops.say(
+                    "The snapshot set is protected from pruning for at least "
+                            + KeepTime.inWords(time));
         }
     }
 
