@@ -23,7 +23,6 @@ public final class DurationForm implements ITypeConverter<Duration> {
                     "(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
                             + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
 
-    /** Not allowed at the end, where it would make {@link KeepTime} take "6m," for minutes. */
     private static final String BETWEEN_PARTS = "(?:(?:[,\\s\\p{Z}]|and )+(?=\\d))?";
 
     private static final Pattern WORDS =
