@@ -40,6 +40,9 @@ final class SetName {
      */
     private static final Duration RETRY_PERIOD = Duration.ofHours(3);
 
+    /** Whoever repeats a finished run later wants a new backup, as before each deployment. */
+    private static final Duration RETRY_OF_FINISHED = Duration.ofMinutes(15);
+
     private final Context ops;
     private final SnapshotRun.Request request;
 
@@ -124,6 +127,26 @@ final class SetName {
                 || set.stream().anyMatch(snapshot -> isOfOtherVolume(snapshot, etcds, volumes))) {
             throw refuse(cluster, "was taken before the cluster's volumes changed");
         }
+        Instant now = ops.report().startedAt();
+        Instant ended = Times.latest(set, Snapshot::startAt).orElseThrow();
+        if (isByPerson()
+                && isFinished(set, volumes)
+                && ended.plus(RETRY_OF_FINISHED).isBefore(now)) {
+            throw refuse(cluster, "is from " + TimeText.withAge(began, now));
+        }
+    }
+
+    /** Whether this run would have nothing to take, and nothing to wait for. */
+    private boolean isFinished(List<Snapshot> set, List<Volume> volumes) {
+        List<String> saved =
+                set.stream()
+                        .filter(each -> each.isCompleted() || each.isPending() && !request.waits())
+                        .map(Snapshot::source)
+                        .toList();
+        return volumes.stream()
+                .filter(Volume::isReadable)
+                .map(Volume::id)
+                .allMatch(saved::contains);
     }
 
     /** The set may also have etcd clusters that --etcd leaves out. */
