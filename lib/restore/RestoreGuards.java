@@ -64,6 +64,7 @@ final class RestoreGuards {
             guards.refuseUnclearMembership();
             return guards.refusals;
         }
+        guards.checkDiscardRestoresData();
         if (plan.isApplied()) {
             guards.checkMemberLists();
             return guards.refusals;
@@ -73,7 +74,6 @@ final class RestoreGuards {
         guards.checkUntaggedVolumes();
         guards.checkEnoughMembers();
         guards.checkSurvivors();
-        guards.checkDiscardRestoresData();
         guards.checkStartOrder();
         guards.checkSingleMemberRestore();
         guards.checkMemberLists();

@@ -110,16 +110,28 @@ final class RestorePlan {
                         .allMatch(copy -> volume.createdAt().isBefore(copy.createdAt()));
     }
 
-    /** The survivors to discard, if the quorum was restored beside them before this run. */
+    /**
+     * The survivors to discard, if the quorum was restored beside them before this run, or if they
+     * would keep their tags.
+     */
     List<Volume> survivorsBesideQuorum() {
-        if (!request.restoresQuorum() || discoverable().size() < created.size()) {
-            return List.of();
+        boolean isRestored = request.restoresQuorum() && discoverable().size() == created.size();
+        List<Volume> survivors = new ArrayList<>();
+        for (Claim claim : status.claimsNotRetired()) {
+            Volume volume = claim.volume();
+            boolean isOld = oldVolumes.stream().anyMatch(old -> old.volume.equals(volume));
+            boolean wouldStay =
+                    request.discardsSurvivors()
+                            && isDiscoverable(volume)
+                            && request.survivors().withWrites().contains(volume.id())
+                            && !created.containsValue(Optional.of(volume));
+            if (isOld
+                    ? isRestored && isDiscardedSurvivor(volume) && !hasWrongDataOrNeverRan(claim)
+                    : wouldStay) {
+                survivors.add(volume);
+            }
         }
-        return oldVolumes.stream()
-                .filter(old ->
-                        isDiscardedSurvivor(old.volume) && !hasWrongDataOrNeverRan(old.claim))
-                .map(OldVolume::volume)
-                .toList();
+        return survivors;
     }
 
     /** Such a volume cannot have joined the quorum, even if it was created later. */

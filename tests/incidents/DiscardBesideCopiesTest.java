@@ -19,6 +19,7 @@ import support.Await;
 import support.Harness;
 import support.RestoreFixture;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The operator discards the survivors of main after the snapshot set was partly restored. */
@@ -38,6 +39,23 @@ class DiscardBesideCopiesTest {
             assertEquals(
                     List.of("RESTORED_BEFORE"), discard(account).mustEnd("refused", 20).errors());
             assertTrue(isTagged(account, volume("c")));
+        }
+    }
+
+    @ParameterizedTest(name = "copies of {0}")
+    @ValueSource(strings = {"c", "b c"})
+    void a_survivor_that_is_younger_than_the_copies_is_not_left_tagged(String copied)
+            throws Exception {
+        try (RestoreFixture account = RestoreFixture.start(without("a", "b", "c"))) {
+            for (String member : copied.split(" ")) {
+                copyByHand(account, member);
+            }
+            account.cloud().clock().advance(Duration.ofHours(1));
+            account.makeBlankCopy(STOPPED.volume(volume("a")));
+            String survivor = account.only("main/a").id();
+
+            Harness.Ran ran = discard(account);
+            assertEquals(isTagged(account, survivor) ? 20 : 0, ran.code(), ran.shown());
         }
     }
 
