@@ -135,15 +135,18 @@ final class RestoreChoice {
                 times.put(set.set(), time.minusNanos(1));
             }
         }
-        // Only the sets before the first one with data are inspected.
-        for (String etcd : etcds) {
-            sets.stream()
-                    .filter(set -> set.etcd().equals(etcd) && set.parts().size() >= set.quorum())
-                    .takeWhile(this::looksBlank)
-                    .forEach(set -> times.put(set.set(), Instant.MIN));
-        }
+        etcds.forEach(etcd -> latestBlank(etcd).forEach(set -> times.put(set.set(), Instant.MIN)));
         Comparator<SnapshotSet> byData = Comparator.comparing(set -> times.get(set.set()));
         return sets.stream().sorted(byData.reversed()).toList();
+    }
+
+    /** The sets since the last one with data. Older ones are not inspected. */
+    private List<SnapshotSet> latestBlank(String etcd) {
+        return sets.stream()
+                .filter(set -> set.etcd().equals(etcd))
+                .filter(set -> usable(set, SetProof.UNREAD).size() >= set.quorum())
+                .takeWhile(this::looksBlank)
+                .toList();
     }
 
     /** Without S3 backups, nothing shows that a quorum has failed to start on the new volumes. */
@@ -151,7 +154,7 @@ final class RestoreChoice {
         Facts facts = ledger.facts();
         boolean haveBackupsStopped =
                 facts.served().containsKey(set.etcd()) && set.beforeReplacement(facts).isPresent();
-        return (set.isMaybeEmpty() || haveBackupsStopped) && !isReadIntact(set);
+        return (set.isTaggedEmpty(facts) || haveBackupsStopped) && !isReadIntact(set);
     }
 
     private boolean isReadIntact(SnapshotSet set) {
@@ -240,7 +243,7 @@ final class RestoreChoice {
                         new UnrestoredWrites(ledger, statusOf(set.etcd()), set)
                                 .warnings(duplicates(set)));
                 lossWarnings.addAll(unreadOfFailedVolumes(set));
-                mayBeBlank(set).ifPresent(lossWarnings::add);
+                mayBeBlank(set).or(() -> skippedAsBlank(set)).ifPresent(lossWarnings::add);
             }
         }
         return lossWarnings;
@@ -248,7 +251,7 @@ final class RestoreChoice {
 
     private Optional<Problem> mayBeBlank(SnapshotSet set) {
         Optional<Snapshot> earlier = set.beforeReplacement(ledger.facts());
-        if (!set.isMaybeEmpty() && earlier.isEmpty() || isReadIntact(set)) {
+        if (!set.isTaggedEmpty(ledger.facts()) && earlier.isEmpty() || isReadIntact(set)) {
             return Optional.empty();
         }
         String other =
@@ -265,6 +268,24 @@ final class RestoreChoice {
                                 + set.etcd()
                                 + " may have no data, because their volumes were new.",
                         "Add --inspect to read them, or restore " + other));
+    }
+
+    private Optional<Problem> skippedAsBlank(SnapshotSet used) {
+        return latestBlank(used.etcd()).stream()
+                .filter(set ->
+                        set.snapshots().stream()
+                                .anyMatch(each -> ledger.facts().isGone(each.source())))
+                .findFirst()
+                .map(set ->
+                        Problem.warning(
+                                ProblemCode.NEWEST_SET,
+                                set.set(),
+                                "This later snapshot set of "
+                                        + set.etcd()
+                                        + " may have no data, because its volumes were new.",
+                                "If etcd has run on them, add --set "
+                                        + CommandWords.quoted(set.set())
+                                        + " --inspect"));
     }
 
     /** Only the operator knows when a volume that they have named has failed. */

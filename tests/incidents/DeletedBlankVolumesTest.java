@@ -35,7 +35,7 @@ class DeletedBlankVolumesTest {
     private static final World BLANK =
             LOST.withVolumes(volume ->
                     isOfMain(volume.tags()) ? volume.id(Worlds.id("vol", volume.id())) : volume);
-    private static final Instant NOW = Instant.now();
+    private static final Instant NOW = Instant.now().minusSeconds(60);
     private static final String BACKUPS = Worlds.CLUSTER + "/backups/etcd/main/";
 
     @Test
@@ -43,7 +43,7 @@ class DeletedBlankVolumesTest {
         World world = account(ours("good", LOST, 4), maybeEmpty("blank", "abc"));
         Harness.Ran plan = plan(world);
         assertEquals("good", source(plan));
-        assertTrue(plan.warnings().contains("NEWEST_SET"), plan.shown());
+        assertTrue(plan.out().contains("add --set blank --inspect"), plan.shown());
         assertTrue(plan(world, "--set", "blank").warnings().contains("BLANK_SUSPECT"));
     }
 
@@ -68,10 +68,7 @@ class DeletedBlankVolumesTest {
         World world = account(others(LOST, 4), others(BLANK, 2), others(BLANK, 1));
         Harness.Ran plan =
                 plan(withBackup(world, minutesSinceBackup), "--state-store", StateStore.URL);
-        assertEquals(
-                hours,
-                Math.round(plan.json().at("/recovery/age_s").asDouble() / 3600),
-                plan.shown());
+        assertEquals(hours, hoursOf(plan), plan.shown());
         assertFalse(plan.warnings().contains("BLANK_SUSPECT"), plan.shown());
     }
 
@@ -82,13 +79,50 @@ class DeletedBlankVolumesTest {
                 Pattern.compile("earlier volumes: --set (snap-\\w+)").matcher(plan(world).out());
         assertTrue(named.find());
         Harness.Ran older = plan(world, "--set", named.group(1));
-        assertEquals(4, Math.round(older.json().at("/recovery/age_s").asDouble() / 3600));
+        assertEquals(4, hoursOf(older));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 190", "8760, 72"})
+    void volumes_that_were_replaced_long_ago_raise_no_warning(int lastOfEarlier, int firstOfLater) {
+        World world =
+                account(others(LOST, lastOfEarlier), others(BLANK, firstOfLater), others(BLANK, 1));
+        Harness.Ran plan = plan(withBackup(world, 100 * 60), "--state-store", StateStore.URL);
+        assertEquals(1, hoursOf(plan));
+        assertFalse(plan.warnings().contains("BLANK_SUSPECT"), plan.shown());
     }
 
     @Test
-    void volumes_that_were_snapshotted_for_a_week_raise_no_warning() {
-        World world = account(others(LOST, 200), others(BLANK, 190), others(BLANK, 1));
-        assertFalse(plan(world).warnings().contains("BLANK_SUSPECT"));
+    void a_later_s3_backup_outweighs_our_tag() {
+        World world = withBackup(account(ours("good", LOST, 4), maybeEmpty("used", "abc")), 30);
+        assertEquals("used", source(plan(world, "--state-store", StateStore.URL)));
+    }
+
+    @Test
+    void a_failed_set_does_not_hide_that_the_one_before_is_blank() {
+        Stream<World.Snapshot> failed = ours("failed", BLANK, 0).map(it -> it.state("error", "0%"));
+        assertEquals(
+                "good",
+                source(plan(account(ours("good", LOST, 4), maybeEmpty("blank", "abc"), failed))));
+    }
+
+    @Test
+    void our_tag_also_holds_for_another_tools_snapshots_of_those_volumes() {
+        World world = account(ours("good", LOST, 4), maybeEmpty("blank", "abc"), others(BLANK, 0));
+        assertEquals(4, hoursOf(plan(world)));
+    }
+
+    @Test
+    void blank_volumes_may_have_been_created_twice() {
+        World again =
+                BLANK.withVolumes(
+                        it -> isOfMain(it.tags()) ? it.id(Worlds.id("vol", it.id())) : it);
+        World world = withBackup(account(others(LOST, 6), others(BLANK, 4), others(again, 1)), 330);
+        assertEquals(6, hoursOf(plan(world, "--state-store", StateStore.URL)));
+    }
+
+    private static long hoursOf(Harness.Ran plan) {
+        return Math.round(plan.json().at("/recovery/age_s").asDouble() / 3600);
     }
 
     private static boolean isOfMain(Map<String, String> tags) {
