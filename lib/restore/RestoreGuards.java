@@ -250,7 +250,7 @@ final class RestoreGuards {
             refuse(
                     ProblemCode.RESTORED_BEFORE,
                     survivor.id(),
-                    "this snapshot set was already restored beside the surviving volume",
+                    "this snapshot set was already restored alongside the surviving volume",
                     "to discard its data, first run: "
                             + Rollback.inWords(request.restore(), request.etcd()));
         }

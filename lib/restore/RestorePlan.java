@@ -110,28 +110,34 @@ final class RestorePlan {
                         .allMatch(copy -> volume.createdAt().isBefore(copy.createdAt()));
     }
 
-    /**
-     * The survivors to discard, if the quorum was restored beside them before this run, or if they
-     * would keep their tags.
-     */
+    /** The survivors to discard, if the quorum was restored alongside them before this run. */
     List<Volume> survivorsBesideQuorum() {
         boolean isRestored = request.restoresQuorum() && discoverable().size() == created.size();
         List<Volume> survivors = new ArrayList<>();
         for (Claim claim : status.claimsNotRetired()) {
             Volume volume = claim.volume();
             boolean isOld = oldVolumes.stream().anyMatch(old -> old.volume.equals(volume));
-            boolean wouldStay =
-                    request.discardsSurvivors()
-                            && isDiscoverable(volume)
-                            && request.survivors().withWrites().contains(volume.id())
-                            && !created.containsValue(Optional.of(volume));
-            if (isOld
-                    ? isRestored && isDiscardedSurvivor(volume) && !hasWrongDataOrNeverRan(claim)
-                    : wouldStay) {
+            boolean hasShared =
+                    isRestored && isDiscardedSurvivor(volume) && !hasWrongDataOrNeverRan(claim);
+            if (isOld ? hasShared : wouldEscapeDiscard(volume)) {
                 survivors.add(volume);
             }
         }
         return survivors;
+    }
+
+    /** A volume that came after a finished discard has its data, and is no survivor. */
+    private boolean wouldEscapeDiscard(Volume volume) {
+        List<Volume> copies =
+                request.sources().stream()
+                        .flatMap(source -> createdFor(source).stream())
+                        .filter(this::isDiscoverable)
+                        .toList();
+        return request.discardsSurvivors()
+                && request.survivors().withWrites().contains(volume.id())
+                && isDiscoverable(volume)
+                && !copies.contains(volume)
+                && !copies.stream().map(Trace::of).allMatch(Trace::discardsSurvivors);
     }
 
     /** Such a volume cannot have joined the quorum, even if it was created later. */

@@ -73,6 +73,17 @@ class DiscardBesideCopiesTest {
         }
     }
 
+    @Test
+    void a_finished_discard_can_be_repeated_after_the_last_member_got_an_empty_volume() {
+        try (RestoreFixture account = RestoreFixture.start(without("a", "b"))) {
+            discard(account).mustEnd("done", 0);
+            account.startNodes(List.of("b", "c"));
+            account.restore("--etcd", "main", "--member", "a", "--empty", "--yes")
+                    .mustEnd("done", 0);
+            RestoreFixture.mustEndUnchanged(discard(account));
+        }
+    }
+
     @ParameterizedTest(name = "a copy of {0}")
     @ValueSource(strings = {"a", "b", "c"})
     void beside_one_copy_every_survivor_is_retired(String copied) throws Exception {
