@@ -39,7 +39,7 @@ public final class InheritedTags {
                             "",
                             "The new volumes do not inherit these tags of another tool's snapshots: "
                                     + String.join(", ", leftOut),
-                            "If that tool selects volumes by one of them, add it to the new volumes. If a policy requires one, start a control-plane node first, whose tags they inherit."));
+                            "If that tool selects volumes by one of them, add it to the new volumes. If a policy requires one, start a control-plane node first. The volumes then inherit its tags."));
         }
         if (!inherited.isEmpty()) {
             ProblemCode code = ProblemCode.LABELS_INHERITED;

@@ -37,8 +37,9 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
             }
         }
         // Other tools add tags of their own, such as a date of deletion, which look like labels.
-        snapshotOf(ledger, etcd, source)
+        source.snapshot()
                 .filter(VolumeLabels::isOurs)
+                .or(() -> newestOfOurs(ledger, etcd, source.member()))
                 .ifPresent(snapshot -> Labels.addMissing(all, Labels.of(snapshot.tags())));
         Labels.addMissing(all, onEveryVolume(volumes));
         Set<String> doubtful = new TreeSet<>(all.keySet());
@@ -47,11 +48,12 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
     }
 
     static Optional<Snapshot> snapshotOf(Ledger ledger, String etcd, MemberSource source) {
-        return source.snapshot().or(() -> newestSnapshot(ledger, etcd, source.member()));
+        return source.snapshot().or(() -> newestOfOurs(ledger, etcd, source.member()));
     }
 
-    private static Optional<Snapshot> newestSnapshot(Ledger ledger, String etcd, String member) {
+    private static Optional<Snapshot> newestOfOurs(Ledger ledger, String etcd, String member) {
         return ledger.clusters().records(ledger.cluster(), etcd).stream()
+                .filter(VolumeLabels::isOurs)
                 .filter(snapshot -> snapshot.record().member().equals(Optional.of(member)))
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id));
     }

@@ -20,6 +20,7 @@ import support.TruthTable;
 
 import tools.jackson.databind.JsonNode;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -340,6 +341,24 @@ class LabelsTest {
                     harness.paste(harness.restoreVolume("--cluster", C).next().getFirst());
             mustReportAsLeftOut(ran.mustEnd("done", 0), "Backup=daily");
             assertEquals(List.of("none"), onNewVolumes(cloud, "DeleteOn"));
+        }
+    }
+
+    @Test
+    void a_volume_from_a_snapshot_of_another_tool_gets_the_labels_of_our_last_set() {
+        World world =
+                recorded(
+                        withoutVolumes(RestoreFixture.nodesGone(THREE))
+                                .plus(Worlds.set("ours", THREE, Instant.now().minusSeconds(9000))),
+                        "old");
+        for (World.Snapshot each : Worlds.set("dlm", THREE, Instant.now().minusSeconds(60))) {
+            world = world.plus(each.tags(THREE.volume(each.volumeId()).tags()));
+        }
+        try (Cloud cloud = start(world, required("CreateVolume"))) {
+            Harness harness = Harness.in(cloud);
+            String apply = harness.restoreVolume("--cluster", C).next().getFirst();
+            assertTrue(apply.contains("--set snap-"), apply);
+            harness.paste(apply).mustEnd("done", 0);
         }
     }
 }
