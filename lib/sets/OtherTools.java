@@ -84,17 +84,23 @@ public final class OtherTools {
      *
      * @param done what only ours can be, such as "copied"
      */
-    public static Optional<Problem> refusalOf(String name, String done) {
-        return Optional.of(name)
-                .filter(_ -> name.matches("snap-[0-9a-f]{8,17}"))
-                .map(_ ->
-                        Problem.error(
-                                ProblemCode.NO_SNAPSHOT,
-                                name,
-                                "Only snapshot sets of snapshot-all can be "
-                                        + done
-                                        + ". A name that begins with snap- stands for another tool's snapshots.",
-                                "Use that tool, or take a new snapshot set with snapshot-all."));
+    public static Optional<Problem> refusalOf(String name, List<Snapshot> ours, String done) {
+        boolean isOurs =
+                ours.stream()
+                        .anyMatch(each ->
+                                name.equals(each.id())
+                                        || name.equals(each.tags().get(OwnTags.SET)));
+        if (isOurs || !name.matches("snap-[0-9a-f]{8,17}")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.error(
+                        ProblemCode.NO_SNAPSHOT,
+                        name,
+                        "Only snapshot sets of snapshot-all can be "
+                                + done
+                                + ". A name that begins with snap- refers to another tool's snapshots.",
+                        "Use that tool, or take a new snapshot set with snapshot-all."));
     }
 
     /**

@@ -94,7 +94,7 @@ public enum ProblemCode implements ReportCode {
     NOT_SHARED("the --to-profile account is not allowed to copy the snapshots",
             "share them and their KMS key; if they use the default EBS key, first copy them to another region with --kms-key"),
     SET_REUSED("a snapshot set with this name exists, and lacks all later writes. It is refused, unless it has the current volumes and"
-                    + " is less than 3 hours old. If it is complete and its name is not a time, the limit is 15 minutes",
+                    + " is less than 3 hours old. If it is complete and its name is not a time, the limit is 15 minutes from its start",
             "for new snapshots, use a new name or omit --set. To keep the existing snapshot set, use --protect"),
     SET_KEPT("why prune-snapshots keeps a snapshot set", ""),
     NOT_KEPT("the snapshot set is no longer retained, its deletion has already started, or the snapshot has failed and could block new ones", ""),

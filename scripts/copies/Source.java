@@ -39,8 +39,8 @@ public record Source(
 
     /** The snapshot set that --set names. Refuses an unknown name. */
     public SetToCopy named(String typed) {
-        Optional<Problem> ofOtherTool = OtherTools.refusalOf(typed, "copied");
-        if (ofOtherTool.isPresent() && SetToCopy.named(typed, sets()).isEmpty()) {
+        Optional<Problem> ofOtherTool = OtherTools.refusalOf(typed, snapshots, "copied");
+        if (ofOtherTool.isPresent()) {
             throw ops.refuse(
                     List.of(ofOtherTool.get()),
                     ops.commands().of("list-snapshots", "--cluster", cluster));

@@ -18,7 +18,9 @@ import report.Report;
 
 import sets.SnapshotPlan.Source;
 import sets.SnapshotSet;
+import sets.SnapshotSets;
 
+import tags.OwnTags;
 import tags.ProblemCode;
 
 import java.time.Duration;
@@ -88,11 +90,30 @@ final class SetName {
     void searchEarlierUse(Clusters index, List<String> clusters) {
         if (!clusters.stream().map(index::volumes).allMatch(this::needsNoSearch)) {
             found = ops.session().queries().snapshotsOfSet(request.set());
-            for (String cluster : clusters) {
-                if (!index.volumes(cluster).isEmpty()) {
-                    mustBeRecent(cluster, foundOf(cluster));
-                }
+            List<String> present =
+                    clusters.stream().filter(cluster -> !index.volumes(cluster).isEmpty()).toList();
+            present.forEach(cluster -> mustBeRecent(cluster, foundOf(cluster)));
+            if (isByPerson() && present.stream().allMatch(this::isFinished)) {
+                present.forEach(this::mustBeJustTaken);
             }
+        }
+    }
+
+    /** Whether this run would have nothing to take, to tag or to wait for. */
+    private boolean isFinished(String cluster) {
+        List<Snapshot> set = foundOf(cluster);
+        return !set.isEmpty()
+                && set.stream().allMatch(each -> each.tags().containsKey(OwnTags.ZONE))
+                && !(request.waits() && set.stream().anyMatch(Snapshot::isPending))
+                && SnapshotSets.of(cluster, set).stream()
+                        .allMatch(SnapshotSet::isRestorableOnceCompleted);
+    }
+
+    private void mustBeJustTaken(String cluster) {
+        Instant now = ops.report().startedAt();
+        Instant last = Times.latest(found, Snapshot::startAt).orElseThrow();
+        if (last.plus(RETRY_OF_FINISHED).isBefore(now)) {
+            throw refuse(cluster, "is complete, but from " + TimeText.withAge(last, now));
         }
     }
 
@@ -127,26 +148,6 @@ final class SetName {
                 || set.stream().anyMatch(snapshot -> isOfOtherVolume(snapshot, etcds, volumes))) {
             throw refuse(cluster, "was taken before the cluster's volumes changed");
         }
-        Instant now = ops.report().startedAt();
-        Instant ended = Times.latest(set, Snapshot::startAt).orElseThrow();
-        if (isByPerson()
-                && isFinished(set, volumes)
-                && ended.plus(RETRY_OF_FINISHED).isBefore(now)) {
-            throw refuse(cluster, "is from " + TimeText.withAge(began, now));
-        }
-    }
-
-    /** Whether this run would have nothing to take, and nothing to wait for. */
-    private boolean isFinished(List<Snapshot> set, List<Volume> volumes) {
-        List<String> saved =
-                set.stream()
-                        .filter(each -> each.isCompleted() || each.isPending() && !request.waits())
-                        .map(Snapshot::source)
-                        .toList();
-        return volumes.stream()
-                .filter(Volume::isReadable)
-                .map(Volume::id)
-                .allMatch(saved::contains);
     }
 
     /** The set may also have etcd clusters that --etcd leaves out. */

@@ -159,6 +159,20 @@ class SnapshotAllNamesTest {
         }
     }
 
+    @Test
+    void a_finished_cluster_does_not_block_the_retry_for_the_others() {
+        World fleet = Worlds.fleet(3);
+        String first = sets(fleet, 1)[0].tags().get("etcd-ops/cluster");
+        World.Snapshot[] done =
+                Stream.of(sets(fleet, 1))
+                        .filter(it -> first.equals(it.tags().get("etcd-ops/cluster")))
+                        .toArray(World.Snapshot[]::new);
+        try (Cloud cloud = start(fleet.plus(done))) {
+            Harness.in(cloud).snapshotAll("--set", "h1").mustEnd("done", 0);
+            assertEquals(18, cloud.snapshots().size());
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"1h, true", "4h, false"})
     void a_run_that_timed_out_prints_no_name_that_it_would_refuse(String timeout, boolean names) {
