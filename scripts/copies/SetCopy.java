@@ -113,10 +113,12 @@ public final class SetCopy {
         // locked.
         boolean wasComplete =
                 result.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty();
+        if (wasComplete) {
+            awaitEarlierRun(copier, options.isYes());
+        }
         if (options.isYes() && wasComplete) {
             List<String> copies =
                     first.plan().changes().stream().map(PlannedChange::resource).toList();
-            awaitEarlierRun(copier);
             String permission = "ec2:DescribeLockedSnapshots";
             copier.finishLocks(
                     copies, why -> ops.loader().noteUnknown(chosen.name(), why, permission));
@@ -124,14 +126,14 @@ public final class SetCopy {
         return result;
     }
 
-    private void awaitEarlierRun(SnapshotCopier copier) {
+    private void awaitEarlierRun(SnapshotCopier copier, boolean isYes) {
         try {
             existing.stream()
                     .filter(Snapshot::isPending)
                     .map(Snapshot::id)
                     .forEach(copier::awaitCompletion);
         } catch (AwsFailure failure) {
-            String again = ops.commands().same(List.of());
+            String again = ops.commands().same(isYes ? List.of("--yes") : List.of());
             throw ops.awsErrors()
                     .unfinished(
                             "The copy of snapshot set " + chosen.name(),

@@ -175,6 +175,7 @@ class CopySnapshotsTest {
             copy(cloud, "--yes", "--timeout", "3s").mustEnd("partial", 21);
             copy(cloud, "--yes", "--no-wait").mustEnd("unchanged", 0);
             assertEquals(List.of("SNAPSHOT_NOT_COMPLETED"), copy(cloud, "--yes", "--timeout", "3s").mustEnd("partial", 21).errors());
+            copy(cloud, "--timeout", "3s").mustEnd("partial", 21);
             copy(cloud, "--yes").mustEnd("unchanged", 0);
             assertTrue(cloud.snapshots(THERE).stream().allMatch(s -> s.state().equals("completed")));
             eachMemberHasOneCopy(cloud);
