@@ -346,8 +346,8 @@ class JbangBootstrapTest {
                 "#!/bin/sh\necho '    java.home = %s' >&2\n".formatted(old));
         assertTrue(old.resolve("bin/java").toFile().setExecutable(true));
         Path shim = Files.createDirectories(at.temp.resolve("shims/bin")).resolve("java");
-        Files.writeString(shim, "#!/bin/sh\nexec \"$CHOSEN/bin/java\" \"$@\"\n");
-        assertTrue(shim.toFile().setExecutable(true));
+        at.writeProgram("manager", "#!/bin/sh\nexec \"$CHOSEN/bin/${0##*/}\" \"$@\"\n");
+        Files.createSymbolicLink(shim, at.bin.resolve("manager"));
         at.env.put("JAVA_HOME", at.temp.resolve("shims").toString());
 
         at.env.put("CHOSEN", System.getProperty("java.home"));
