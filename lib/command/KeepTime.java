@@ -1,11 +1,8 @@
 package command;
 
-import aws.AwsSettings;
-
 import cluster.Plural;
 
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
 import java.util.Map;
@@ -21,22 +18,20 @@ public final class KeepTime implements ITypeConverter<Duration> {
     private static final Pattern MONTHS =
             Pattern.compile("(\\d{1,3}(?:\\.\\d{1,2})?)[\\s\\p{Z}]*m");
     private static final Pattern HAS_MONTHS = Pattern.compile("\\d[\\s\\p{Z}]*m(?![A-Za-z])");
+    private static final String EXAMPLES = "30d, 6m (months) or 90min";
     private static final int DAYS_OF_LONGEST_MONTH = 31;
 
     @Override
     public Duration convert(String value) {
         Matcher months = MONTHS.matcher(value);
         if (months.matches()) {
-            return new DurationForm()
-                    .convert(months.group(1) + "d")
+            return DurationForm.convert(months.group(1) + "d", EXAMPLES)
                     .multipliedBy(DAYS_OF_LONGEST_MONTH);
         }
         if (HAS_MONTHS.matcher(value).find()) {
-            throw new TypeConversionException(
-                    AwsSettings.shown(value)
-                            + " is not a duration such as 30d, 6m (months) or 90min");
+            throw DurationForm.invalid(value, EXAMPLES);
         }
-        return new DurationForm().convert(value);
+        return DurationForm.convert(value, EXAMPLES);
     }
 
     /** As the value of an option. */

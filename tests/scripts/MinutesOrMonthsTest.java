@@ -63,8 +63,8 @@ class MinutesOrMonthsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"6m,", "6m\u00a0", "6m and ", "1d6m", "1h 30m", "9999m"})
-    void months_beside_something_else_are_not_taken_for_minutes(String typed) {
+    @ValueSource(strings = {"6m,", "6m\u00a0", "6m and ", "1d6m", "1h 30m", "9999m", "1y"})
+    void an_unclear_duration_is_not_taken_for_minutes(String typed) {
         Harness.Ran ran =
                 new Harness(null).prune("--cluster", Worlds.CLUSTER, "--keep-within", typed);
         assertEquals(2, ran.code(), ran.err());
