@@ -272,9 +272,6 @@ final class RestoreChoice {
 
     private Optional<Problem> skippedAsBlank(SnapshotSet used) {
         return latestBlank(used.etcd()).stream()
-                .filter(set ->
-                        set.snapshots().stream()
-                                .anyMatch(each -> ledger.facts().isGone(each.source())))
                 .findFirst()
                 .map(set ->
                         Problem.warning(

@@ -137,7 +137,15 @@ final class RestorePlan {
                 && request.survivors().withWrites().contains(volume.id())
                 && isDiscoverable(volume)
                 && !copies.contains(volume)
-                && !copies.stream().map(Trace::of).allMatch(Trace::discardsSurvivors);
+                && !copies.stream().map(Trace::of).allMatch(this::isOfDiscard);
+    }
+
+    /** Once kops has removed our tags from a copy, only the retired volumes show the discard. */
+    private boolean isOfDiscard(Trace copy) {
+        boolean hasRetired =
+                ledger.restores().retiredBy(request.restore()).stream()
+                        .anyMatch(old -> old.of().etcd().equals(request.etcd()));
+        return copy.discardsSurvivors() || copy.createdBy().isEmpty() && hasRetired;
     }
 
     /** Such a volume cannot have joined the quorum, even if it was created later. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import account.Snapshot;
 import cluster.EtcdCluster;
+import tags.EtcdTag;
 import tags.Membership;
 import tags.OwnTags;
 import tags.Worded;
@@ -157,7 +158,8 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         Snapshot ours = snapshot.record().set().isPresent() ? snapshot : facts.snapshotsOf(snapshot.source()).stream()
                 .filter(each -> each.record().set().isPresent() && isWithinWeek(each.startAt(), snapshot.startAt()))
                 .max(Comparator.comparing(Snapshot::startAt)).orElse(snapshot);
-        return SnapshotRecord.isMaybeEmpty(ours) && !hasServedSince(firstOfVolume(snapshot, facts), facts);
+        boolean isOfMember = facts.volume(snapshot.source()).filter(EtcdTag::isOn).isPresent(); // The checks of that volume apply.
+        return SnapshotRecord.isMaybeEmpty(ours) && !isOfMember && !hasServedSince(firstOfVolume(snapshot, facts), facts);
     }
 
     /**
