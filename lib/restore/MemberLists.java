@@ -7,6 +7,8 @@ import cluster.EtcdCluster;
 import cluster.Facts;
 import cluster.Ledger;
 
+import report.Problem;
+
 import tags.EtcdTag;
 import tags.ProblemCode;
 import tags.Reason.Code;
@@ -51,11 +53,24 @@ final class MemberLists {
         return of(etcd).members().contains(member);
     }
 
+    Optional<Problem> refusalToShorten(String etcd, Volume volume) {
+        if (!mayBeOfOldCopies(etcd, volume)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.error(
+                        ProblemCode.MEMBERS_UNPROVEN,
+                        volume.id(),
+                        "The restored volumes of %s list fewer members than this one. They may be from before members were added."
+                                .formatted(etcd),
+                        "Add --state-store, or run snapshot-all and add --inspect."));
+    }
+
     /**
      * Whether this volume has listed more members, and only restored volumes vouch for the shorter
      * list. Either members were removed since, or those volumes are from before some were added.
      */
-    boolean mayBeOfOldCopies(String etcd, Volume volume) {
+    private boolean mayBeOfOldCopies(String etcd, Volume volume) {
         Facts facts = ledger.facts();
         List<String> list = of(etcd).members();
         List<String> own =

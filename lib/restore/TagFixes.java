@@ -463,15 +463,7 @@ public final class TagFixes {
                     ledger.members(membership.etcd()).hint());
             return;
         }
-        if (lists.mayBeOfOldCopies(membership.etcd(), volume)) {
-            refuse(
-                    ProblemCode.MEMBERS_UNPROVEN,
-                    volume.id(),
-                    who
-                            + ": the volume has had more members than the restored volumes list, which may be from before members were added",
-                    "add --state-store, or run snapshot-all and add --inspect");
-            return;
-        }
+        lists.refusalToShorten(membership.etcd(), volume).ifPresent(it -> refuse(volume.id(), it));
         if (!list.members().contains(membership.member())) {
             String key = EtcdTag.key(membership.etcd());
             refuse(Reason.of(Code.MEMBER_NOT_IN_LIST, key), volume.id(), who);
