@@ -16,6 +16,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Ec2Exception;
 import software.amazon.awssdk.services.ec2.model.ResourceType;
+import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 
 import support.Harness;
@@ -64,10 +65,11 @@ class OtherToolsPolicyTest {
                                 .endpointOverride(cloud.endpoint())
                                 .build()) {
             cloud.policy(Harness.in(cloud).paste(RESTORE + " --yes --iam-policy").out());
+            Tag ofCluster = Tag.builder().key("etcd-ops/cluster").value(Worlds.CLUSTER).build();
             TagSpecification ours =
                     TagSpecification.builder()
                             .resourceType(ResourceType.VOLUME)
-                            .tags(tag -> tag.key("etcd-ops/cluster").value(Worlds.CLUSTER))
+                            .tags(ofCluster)
                             .build();
             Ec2Exception denied =
                     assertThrows(
