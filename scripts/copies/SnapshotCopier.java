@@ -17,7 +17,6 @@ import report.Problem;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
-import change.ChangeMaker.ChangeResult;
 import change.ChangeMaker;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
@@ -145,10 +144,7 @@ public final class SnapshotCopier implements ChangeMaker {
         return writer.stop().nanos() > end;
     }
 
-    void awaitCompletion(String copy) {
-        if (!how.awaitsCompletion) {
-            return;
-        }
+    private void awaitCompletion(String copy) {
         Stop stop = writer.stop();
         AtomicLong news = new AtomicLong(stop.nanos() + NEWS.toNanos());
         AtomicReference<List<Snapshot>> seen = new AtomicReference<>(List.of());
@@ -170,7 +166,9 @@ public final class SnapshotCopier implements ChangeMaker {
     @Override
     public String settled(PlannedChange change) {
         String copy = change.resource();
-        awaitCompletion(copy);
+        if (how.awaitsCompletion) {
+            awaitCompletion(copy);
+        }
         lock(copy);
         return copy;
     }

@@ -47,9 +47,6 @@ public final class Zip {
                 zip.putNextEntry(stored(each.getKey(), each.getValue()));
                 zip.write(each.getValue());
             }
-        } catch (IOException unwritten) {
-            Files.deleteIfExists(part);
-            throw unwritten;
         }
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
     }
