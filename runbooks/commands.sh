@@ -16,9 +16,15 @@ export EVIDENCE
 # The functions need their files after a cd too. dash does not tell a sourced file its path.
 if [ -f runbooks/commands.sh ]; then etcd_ops_folder=$PWD; else etcd_ops_folder=${etcd_ops_folder:-.}; fi
 
+# A sourced file sees the arguments of the script around it, and in zsh its own name as $0.
+case /$0 in */commands.sh) etcd_ops_use=run ;; *) etcd_ops_use=sourced ;; esac
+# shellcheck disable=SC3028 # Only bash sets it.
+[ "${BASH_SOURCE:-$0}" = "$0" ] || etcd_ops_use=sourced
+case ${ZSH_EVAL_CONTEXT:-} in *file*) etcd_ops_use=sourced ;; esac
+
 # A pasted "> ./jbang ..." empties the launcher, and an empty file ends with success whatever it is asked.
-case $#:$0 in
-    [1-9]*:*commands.sh) ;; # one command runs, from any folder, and does not use the launcher
+case $#:$etcd_ops_use in
+    [1-9]*:run) ;; # one command runs, from any folder, and does not use the launcher
     *)
         if [ ! -f runbooks/commands.sh ]; then
             echo "The runbooks need ./jbang and ./runbooks. Change to the folder that has them, and run: . runbooks/commands.sh" >&2
@@ -951,7 +957,7 @@ start_quorum() { # node...
 compare_revisions() ( # node...
     revision=$(statuses "$@" 2>/dev/null | jq 'map(.header.revision) | max // empty')
     written=$(last_write "$@" 2>/dev/null)
-    printf '%s\n' "${ETCD:-main}: revision ${revision:-unknown}, last write ${written:-unknown, because no Lease can be read}"
+    printf '%s\n' "${ETCD:-main}: revision ${revision:-unknown}, last write ${written:-unknown, because no Lease or Node can be read}"
     running=$(runs_node '*') || running=$*
     call_nodes $running -- noted_revision 2>/dev/null | awk -v now="$revision" '
         { before = $1; sub(/^[^ ]* /, ""); print "  Before the stop: revision " before " on " $0 }
@@ -962,21 +968,31 @@ compare_revisions() ( # node...
         }'
 )
 
-# Prints when the newest Lease was renewed, which nodes and controllers do every few seconds. The value is "k8s\0", then the protobuf
-# fields Unknown.raw, Lease.spec, LeaseSpec.renewTime and MicroTime.seconds (k8s.io/api v0.36.0).
+# Prints when the newest Lease was renewed, which nodes and controllers do every few seconds. If Leases have their own etcd cluster, it
+# uses the newest Node, whose status a kubelet writes every five minutes. The numbers are protobuf fields (k8s.io/api v0.36.0).
 last_write() { # node...
+    # Unknown.raw, Lease.spec, LeaseSpec.renewTime, MicroTime.seconds
+    newest_time leases 2,2,4,1 '' "$@" ||
+        # Unknown.raw, Node.metadata, ObjectMeta.managedFields, ManagedFieldsEntry.time, Time.seconds
+        newest_time minions 2,1,17,4,1 ', or up to 5 min later' "$@"
+}
+
+newest_time() ( # resource, protobuf fields, text to append, node...
+    resource=$1 fields=$2 suffix=$3
+    shift 3
     for node; do
-        ! call_node "$node" etcdctl get --prefix /registry/leases/ --sort-by MODIFY --order DESCEND --limit 1 --print-value-only || break
-    done | od -An -v -tu1 | jq -rs '
-        def varint: (map(. < 128) | index(true) + 1) as $size
+        ! call_node "$node" etcdctl get --prefix "/registry/$resource/" --sort-by MODIFY --order DESCEND --limit 1 --print-value-only || break
+    done | od -An -v -tu1 | jq -rs --argjson fields "[$fields]" --arg suffix "$suffix" '
+        def varint: (.[:10] | map(. < 128) | index(true) + 1) as $size
             | {value: (.[:$size] | reverse | reduce .[] as $byte (0; . * 128 + $byte % 128)), rest: .[$size:]};
         def field($number): select(length > 1) | varint as $tag | ($tag.rest | varint) as $head
             | if $tag.value == $number * 8 then $head.value
-            elif $tag.value == $number * 8 + 2 then $head.rest[:$head.value]
-            else $head.rest[(if $tag.value % 8 == 0 then 0 else $head.value end):] | field($number) end;
-        select(.[:4] == [107, 56, 115, 0]) | .[4:] | field(2) | field(2) | field(4) | field(1)
-        | "\(strftime("%Y-%m-%d %H:%M:%S")) UTC, \((now - .) / 60 | floor) min ago"'
-}
+              elif $tag.value == $number * 8 + 2 then $head.rest[:$head.value] else empty end,
+              ($head.rest[(if $tag.value % 8 == 0 then 0 else $head.value end):] | field($number));
+        def at($path): if $path == [] then . else field($path[0]) | at($path[1:]) end;
+        [select(.[:4] == [107, 56, 115, 0]) | .[4:] | at($fields)] | max // empty
+        | "\(strftime("%Y-%m-%d %H:%M:%S")) UTC, \((now - .) / 60 | floor) min ago\($suffix)"' | grep .
+)
 
 start_and_join() { # node...
     start_etcd "$@" || return
@@ -1671,9 +1687,9 @@ close_copy() {
 }
 
 # `sh runbooks/commands.sh COMMAND...` runs one command, whatever shell the line is pasted into and wherever. ETCD may name several.
-case $#:$0 in
+case $#:$etcd_ops_use in
     0:*) open_ssh_session && make_evidence_folder ;;
-    *commands.sh)
+    *:run)
         cd "$(dirname "$0")/.." && etcd_ops_folder=$PWD || exit
         if [ ! -d "${ETCD_OPS_SSH:-}" ]; then
             open_ssh_session || exit

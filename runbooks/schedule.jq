@@ -149,10 +149,10 @@ def options:
 
 # ---- What an upgrade changes
 
-# As prune-snapshots reads it: up to 24m may mean months.
+# As prune-snapshots reads it: m means months.
 def seconds:
     capture("^(?<count>[0-9]+)(?<unit>s|m|min|h|d)$") | (.count | tonumber) as $count
-    | $count * if .unit == "m" and $count <= 24 then 31 * 86400 else {s: 1, m: 60, min: 60, h: 3600, d: 86400}[.unit] end;
+    | $count * {s: 1, min: 60, h: 3600, d: 86400, m: (31 * 86400)}[.unit];
 
 # Everything about a job that an upgrade must keep, as "KEY VALUE" or "KEY".
 def facts:

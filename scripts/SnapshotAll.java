@@ -90,7 +90,7 @@ public final class SnapshotAll extends ReportingCommand {
             paramLabel = "ID",
             converter = TextForm.SetName.class,
             description =
-                    "the name of a new snapshot set, or of one from the last 3 hours to complete; also accepts a time such as "
+                    "the name of a new snapshot set, or of an unfinished one from the last 3 hours; also accepts a time such as "
                             + "2026-11-21T02:00:00Z (default: the run ID)")
     private String set;
 

@@ -23,6 +23,7 @@ import software.amazon.awssdk.services.sts.model.StsException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The credentials of the first source that is configured. If that source fails, no other one is
@@ -82,7 +83,13 @@ final class Credentials implements AwsCredentialsProvider {
         if (isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)) {
             return Source.KEYS;
         }
-        if (isSet(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE)) {
+        // In the AWS CLI, only a profile's role comes before a pod's (botocore,
+        // create_credential_resolver).
+        boolean assumesRole =
+                chain.stream()
+                        .limit(1)
+                        .anyMatch(it -> has(it, "role_arn") && !has(it, "web_identity_token_file"));
+        if (isSet(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE) && !assumesRole) {
             return Source.WEB_IDENTITY;
         }
         if (chain.stream().anyMatch(profile -> has(profile, OF_CREDENTIALS))) {
@@ -138,7 +145,7 @@ final class Credentials implements AwsCredentialsProvider {
     }
 
     private AwsCredentialsProvider ofProfile() {
-        if (needsMfaCode()) {
+        if (needsMfaCode() || differsInCli()) {
             return ProcessCredentialsProvider.builder()
                     .command(List.of("sh", "-c", EXPORT_CREDENTIALS, "sh", user.profile()))
                     .build();
@@ -153,6 +160,29 @@ final class Credentials implements AwsCredentialsProvider {
     /** The SDK never asks for the code. Any call of the AWS CLI does, and caches the session. */
     private boolean needsMfaCode() {
         return chain.stream().anyMatch(it -> has(it, "role_arn") && has(it, "mfa_serial"));
+    }
+
+    /**
+     * Whether the SDK would take another identity than the AWS CLI, or none. The CLI prefers the
+     * keys in the credentials file to a process, and those of a source profile to its role. The SDK
+     * also skips an SSO session with a space in its name.
+     */
+    private boolean differsInCli() {
+        for (Profile profile : chain) {
+            boolean isSource =
+                    chain.stream()
+                            .anyMatch(it ->
+                                    it.property("source_profile")
+                                            .equals(Optional.of(profile.name())));
+            boolean hasOther =
+                    has(profile, "credential_process|login_session")
+                            || isSource && has(profile, "role_arn");
+            if (has(profile, "aws_access_key_id") && hasOther
+                    || profile.property("sso_session").orElse("").contains(" ")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The SDK would use the profile's keys or SSO session without assuming the role. */
@@ -200,7 +230,7 @@ final class Credentials implements AwsCredentialsProvider {
                         name, failure, login + CommandWords.option("--profile", profile.name()));
             }
         }
-        return missing(name, failure, check);
+        return missing(differsInCli() ? name + ", which needs AWS CLI 2" : name, failure, check);
     }
 
     private Missing missing(String of, RuntimeException failure, String command) {

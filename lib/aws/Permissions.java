@@ -175,8 +175,12 @@ public final class Permissions {
             // The new volume gets the cluster's labels, whatever their keys.
             row("TagNewVolumes", Permissions::makesVolumes, t -> List.of(t.arn("ec2", "*:volume/*")), List.of(
                     new If("String", "ec2:CreateAction", t -> List.of("CreateVolume"))), "ec2:CreateTags"),
-            row("UseSnapshots", t -> makesVolumes(t) && !t.has("--empty") && !t.has("--snapshot"), Permissions::snapshots,
-                    List.of(OURS, OF_SET), "ec2:CreateVolume"),
+            row("UseSnapshots", t -> restoresSet(t) && !namesOtherTool(t), Permissions::snapshots, List.of(OURS, OF_SET),
+                    "ec2:CreateVolume"),
+            // Other tools copy the tags of the volume, and some of them replace its Name or remove KubernetesCluster. Ours have the Name too.
+            row("UseNamedSnapshots", Permissions::mayRestoreOtherTool, Permissions::snapshots,
+                    List.of(new If("String", "aws:ResourceTag/" + LiveTags.NAME, Permissions::volumeNames)), "ec2:CreateVolume"),
+            useTagged("Main"), useTagged("Events"), useTagged("Cilium"), useTagged("Leases"),
             row("UseSnapshots", t -> makesVolumes(t) && t.has("--snapshot"), Permissions::snapshots, List.of(),
                     "ec2:CreateVolume"),
             // EBS User Guide, "Requirements for Amazon EBS encryption"; EC2 asks KMS in the name of the caller. The guide lists
@@ -219,10 +223,7 @@ public final class Permissions {
                     List.of(new If("String", "aws:ResourceTag/" + OwnTags.CLUSTER, t -> t.cluster().isEmpty() ? List.of() : cluster(t)),
                             new If("String", "aws:ResourceTag/" + OwnTags.SET, t -> List.of(ANY))),
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
-            otherToolsSnapshots("Main"),
-            otherToolsSnapshots("Events"),
-            otherToolsSnapshots("Cilium"),
-            otherToolsSnapshots("Leases"),
+            readTagged("Main"), readTagged("Events"), readTagged("Cilium"), readTagged("Leases"),
             // With --inspect, the newest snapshot of each volume is read, whoever took it.
             row("ReadSnapshots", t -> !t.is(VERIFY_SETS) && readsData(t), t -> List.of(t.arn("ec2", ":snapshot/*")), List.of(),
                     "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock"),
@@ -240,15 +241,26 @@ public final class Permissions {
         return new Row(name, when, resources, conditions, List.of(actions));
     }
 
+    private static Row readTagged(String etcd) {
+        return row("Read" + etcd + "Snapshots", t -> t.is(VERIFY_SETS) && readsData(t), Permissions::snapshots, ofEtcd(etcd),
+                "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock");
+    }
+
+    private static Row useTagged(String etcd) {
+        return row("Use" + etcd + "Snapshots", Permissions::mayRestoreOtherTool, Permissions::snapshots, ofEtcd(etcd), "ec2:CreateVolume");
+    }
+
     /**
      * A node's root volume has the tags of the cluster and the role too, and holds the CA's key (kops v1.36.2,
      * launchtemplate_target_api.go; nodeup/pkg/model/kube_controller_manager.go). A condition's key takes no wildcard, so each
      * etcd cluster needs a statement.
      */
-    private static Row otherToolsSnapshots(String etcd) {
-        String key = "aws:ResourceTag/" + EtcdTag.key(etcd.toLowerCase(Locale.ROOT));
-        return row("Read" + etcd + "Snapshots", t -> t.is(VERIFY_SETS) && readsData(t), Permissions::snapshots,
-                List.of(OF_NODE, new If("String", key, t -> List.of(ANY))), "ebs:ListSnapshotBlocks", "ebs:GetSnapshotBlock");
+    private static List<If> ofEtcd(String etcd) {
+        return List.of(OF_NODE, new If("String", "aws:ResourceTag/" + EtcdTag.key(etcd.toLowerCase(Locale.ROOT)), t -> List.of(ANY)));
+    }
+
+    private static List<String> volumeNames(Task t) {
+        return EtcdTag.KNOWN_ETCDS.stream().sorted().map(etcd -> ANY + ".etcd-" + etcd + "." + t.cluster()).toList();
     }
 
     private static If ofCluster(String tag) {
@@ -278,6 +290,14 @@ public final class Permissions {
 
     private static boolean makesVolumes(Task t) {
         return changes(t, RESTORE) && !t.has("--rollback");
+    }
+
+    private static boolean restoresSet(Task t) {
+        return makesVolumes(t) && !t.has("--empty") && !t.has("--snapshot");
+    }
+
+    private static boolean mayRestoreOtherTool(Task t) {
+        return restoresSet(t) && (!t.has("--set") || namesOtherTool(t));
     }
 
     private static boolean readsData(Task t) {

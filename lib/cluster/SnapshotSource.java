@@ -43,7 +43,8 @@ public final class SnapshotSource {
      * Uses the snapshot's tags, or otherwise those of its volume, which EC2 still lists in the
      * state error.
      */
-    static boolean isOfMember(Snapshot snapshot, String cluster, Membership member, Facts facts) {
+    public static boolean isOfMember(
+            Snapshot snapshot, String cluster, Membership member, Facts facts) {
         SnapshotRecord record = snapshot.record();
         if (record.cluster().equals(Optional.of(cluster))) {
             return record.membership().equals(Optional.of(member));

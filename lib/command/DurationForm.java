@@ -8,8 +8,10 @@ import picocli.CommandLine.TypeConversionException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Parses durations in options: {@code 90s}, {@code 15m}, {@code 26h}, {@code 7d}, and as people
@@ -23,7 +25,6 @@ public final class DurationForm implements ITypeConverter<Duration> {
                     "(?i)P(?=.)(?:(\\d{1,9})W)?(?:(\\d{1,9})D)?"
                             + "(?:T(?=.)(?:(\\d{1,9})H)?(?:(\\d{1,9})M)?(?:(\\d{1,9})S)?)?()");
 
-    /** Not allowed at the end, where it would make {@link KeepTime} take "6m," for minutes. */
     private static final String BETWEEN_PARTS = "(?:(?:[,\\s\\p{Z}]|and )+(?=\\d))?";
 
     private static final Pattern WORDS =
@@ -61,7 +62,11 @@ public final class DurationForm implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String value) {
-        Duration duration = parse(value);
+        return convert(value, "90s, 15m, 26h, 1h30m or 7d");
+    }
+
+    static Duration convert(String value, String examples) {
+        Duration duration = parse(value).orElseThrow(() -> invalid(value, examples));
         if (duration.compareTo(LONGEST) > 0) {
             throw new TypeConversionException(
                     AwsSettings.shown(value) + " is longer than the limit of " + shortest(LONGEST));
@@ -69,20 +74,23 @@ public final class DurationForm implements ITypeConverter<Duration> {
         return duration;
     }
 
-    private static Duration parse(String value) {
+    static TypeConversionException invalid(String value, String examples) {
+        return new TypeConversionException(
+                AwsSettings.shown(value) + " is not a duration such as " + examples);
+    }
+
+    private static Optional<Duration> parse(String value) {
         Matcher decimal = DECIMAL.matcher(value);
         if (decimal.matches()) {
-            BigDecimal unit = BigDecimal.valueOf(parse("1" + decimal.group(2)).toMillis());
-            return Duration.ofMillis(unit.multiply(new BigDecimal(decimal.group(1))).longValue());
+            BigDecimal number = new BigDecimal(decimal.group(1));
+            return parse("1" + decimal.group(2))
+                    .map(unit -> BigDecimal.valueOf(unit.toMillis()).multiply(number).longValue())
+                    .map(Duration::ofMillis);
         }
-        for (Pattern pattern : List.of(WORDS, ISO)) {
-            Matcher form = pattern.matcher(value);
-            if (form.matches()) {
-                return sum(form);
-            }
-        }
-        throw new TypeConversionException(
-                AwsSettings.shown(value) + " is not a duration such as 90s, 15m, 26h, 1h30m or 7d");
+        return Stream.of(WORDS.matcher(value), ISO.matcher(value))
+                .filter(Matcher::matches)
+                .findFirst()
+                .map(DurationForm::sum);
     }
 
     private static Duration sum(Matcher form) {

@@ -11,19 +11,27 @@ import java.util.regex.Pattern;
 
 /**
  * Parses how long snapshots are kept. In restic's retention flags, {@code 7m} means seven months,
- * and in our other options seven minutes. Only the shorter reading can lose a backup, so {@code 1m}
- * to {@code 24m} are months here.
+ * and in our other options seven minutes. Only the shorter reading can lose a backup, so {@code m}
+ * is always months here.
  */
 public final class KeepTime implements ITypeConverter<Duration> {
-    private static final Pattern MONTHS = Pattern.compile("0*([1-9]|1\\d|2[0-4])[\\s\\p{Z}]*m");
-    private static final Duration LONGEST_MONTH = Duration.ofDays(31);
+    private static final Pattern MONTHS =
+            Pattern.compile("(\\d{1,3}(?:\\.\\d{1,2})?)[\\s\\p{Z}]*m");
+    private static final Pattern HAS_MONTHS = Pattern.compile("\\d[\\s\\p{Z}]*m(?![A-Za-z])");
+    private static final String EXAMPLES = "30d, 6m (months) or 90min";
+    private static final int DAYS_OF_LONGEST_MONTH = 31;
 
     @Override
     public Duration convert(String value) {
         Matcher months = MONTHS.matcher(value);
-        return months.matches()
-                ? LONGEST_MONTH.multipliedBy(Long.parseLong(months.group(1)))
-                : new DurationForm().convert(value);
+        if (months.matches()) {
+            return DurationForm.convert(months.group(1) + "d", EXAMPLES)
+                    .multipliedBy(DAYS_OF_LONGEST_MONTH);
+        }
+        if (HAS_MONTHS.matcher(value).find()) {
+            throw DurationForm.invalid(value, EXAMPLES);
+        }
+        return DurationForm.convert(value, EXAMPLES);
     }
 
     /** As the value of an option. */

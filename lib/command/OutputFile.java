@@ -8,6 +8,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -90,7 +91,12 @@ public record OutputFile(Path file) {
                 }
                 out.write(bytes);
             }
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+            try {
+                Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+            } catch (FileSystemException _) {
+                // A file that is mounted into a container cannot be replaced.
+                Files.write(target, bytes);
+            }
         } finally {
             Files.deleteIfExists(part);
         }

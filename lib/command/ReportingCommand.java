@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -248,6 +249,8 @@ public abstract class ReportingCommand {
             outcome = fail(foreseen);
         } catch (AwsFailure failure) {
             outcome = fail(ops.awsErrors().explain(failure));
+        } catch (CancellationException stopped) {
+            outcome = Outcome.INTERRUPTED;
         } catch (ParameterException usage) {
             throw usage; // Some usage errors only show once AWS has answered.
         } catch (OutOfMemoryError tooLarge) {

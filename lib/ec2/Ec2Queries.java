@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +56,6 @@ import aws.Pages;
 import aws.Pages.Page;
 import aws.Pages.PagedList;
 import aws.Retries;
-import ec2.EtcdSnapshots.TimePrefixes;
 
 /** The one class that reads EC2. */
 public final class Ec2Queries implements ClusterSearch {
@@ -67,8 +65,6 @@ public final class Ec2Queries implements ClusterSearch {
     private static final int MOST_ITEMS = 1000;
     /** A search is long if it takes more pages. */
     private static final int FEW_PAGES = 3;
-    /** With so many etcd snapshots on its first pages, the region has a fleet's, which may be tens of thousands. */
-    private static final int OF_FLEET = 500;
     /** EC2 takes up to 200 filter values in one request, in all filters together. */
     private static final int MOST_VALUES = 200;
     /** A volume has the status warning if it is degraded or severely degraded (EBS User Guide, "Volume status checks"). */
@@ -124,13 +120,13 @@ public final class Ec2Queries implements ClusterSearch {
         if (perhapsBlank.isEmpty()) {
             return withSnapshotsOfLostSources(around(volumes, etcd, NOTHING), etcd);
         }
-        Supplier<EtcdSnapshots> sampling = Connection.beside(this::firstEtcdSnapshots);
+        Supplier<EtcdSnapshots> firstPages = Connection.beside(() -> searched.orElseGet(() -> search(upTo(FEW_PAGES))));
         Facts facts = around(volumes, etcd, NOTHING);
-        EtcdSnapshots sample = sampling.get();
+        firstPages.get();
         if (searched.isEmpty()) {
             beforeLongSearch.accept(facts);
         }
-        return withSnapshotsOfLostSources(facts.withSnapshots(recordsOf(perhapsBlank, sample)), etcd);
+        return withSnapshotsOfLostSources(facts.withSnapshots(recordsOf(perhapsBlank)), etcd);
     }
 
     /** A restore may have skipped later snapshots of the volume that it replaced. Without such a volume, this makes no call. */
@@ -139,12 +135,6 @@ public final class Ec2Queries implements ClusterSearch {
         etcd.forEach(volume -> facts.sourceOf(volume).filter(facts::isGone).ifPresent(lost::add));
         lost.remove(SnapshotRecord.OF_COPY);
         return facts.withSnapshots(snapshotsOfVolumes(lost));
-    }
-
-    /** Those on the first pages. In most accounts, these are all. */
-    private EtcdSnapshots firstEtcdSnapshots() {
-        Predicate<List<Snapshot>> isOfFleet = page -> page.size() >= OF_FLEET;
-        return searched.orElseGet(() -> search(isOfFleet.or(upTo(FEW_PAGES))));
     }
 
     private EtcdSnapshots etcdSnapshots() {
@@ -229,22 +219,11 @@ public final class Ec2Queries implements ClusterSearch {
     }
 
     /**
-     * The recorded snapshots that tell whether volumes from no snapshot may be blank. Where there are many, only those are
-     * read that are older than a volume. There are none where all volumes are as old as their cluster. For volumes that are
-     * younger than a snapshot or a sibling, later snapshots are read too, until each volume was seen in use.
+     * The snapshots that tell whether volumes from no snapshot may be blank. For volumes that are younger than a snapshot or a sibling,
+     * untagged ones are read too, until each volume was seen in use.
      */
-    private List<Snapshot> recordsOf(List<Volume> empty, EtcdSnapshots sample) {
-        String doing = "describing snapshots of etcd volumes in " + region;
-        Instant newest = empty.stream().map(Volume::createdAt).max(Comparator.naturalOrder()).orElseThrow();
-        // If the filter by time excludes little, the complete search is cheaper, because later reads can use it.
-        boolean excludesMost = sample.all().stream().filter(each -> each.startAt().isBefore(newest)).count() * 2 < sample.all().size();
-        boolean isOfFleet = searched.isEmpty() && sample.all().size() >= OF_FLEET && excludesMost;
-        List<Snapshot> records = new ArrayList<>((isOfFleet ? sample : etcdSnapshots()).records());
-        if (isOfFleet) {
-            Optional<Snapshot> known = records.stream().findFirst();
-            records.addAll(known.flatMap(one -> recordsAt(doing, TimePrefixes.before(newest), one))
-                    .orElseGet(() -> etcdSnapshots().records()));
-        }
+    private List<Snapshot> recordsOf(List<Volume> empty) {
+        List<Snapshot> records = new ArrayList<>(records());
         records.addAll(untilSeenInUse(youngerThanTheirCluster(empty, records)));
         return records;
     }
@@ -253,37 +232,6 @@ public final class Ec2Queries implements ClusterSearch {
     public List<Snapshot> untilSeenInUse(List<Volume> volumes) {
         Map<String, Volume> byId = byId(volumes, Volume::id);
         return inBatches(byId.keySet(), batch -> untilSeenInUse("describing snapshots of etcd volumes in " + region, batch, byId));
-    }
-
-    /**
-     * The recorded snapshots from these times; empty if EC2 cannot select them. The API reference names no wildcard for
-     * start-time, so the request also asks for the time of a known snapshot, which must then be among the results.
-     */
-    private Optional<List<Snapshot>> recordsAt(String doing, List<String> prefixes, Snapshot known) {
-        List<String> times = new ArrayList<>(prefixes);
-        times.add(known.startAt().truncatedTo(ChronoUnit.SECONDS).toString().replace("Z", "*"));
-        try {
-            List<Snapshot> found = described(doing, wildcards("tag-key", List.of("*etcd*")), wildcards("start-time", times));
-            boolean isFilterUnderstood = found.stream().map(Snapshot::id).anyMatch(known.id()::equals);
-            return isFilterUnderstood ? Optional.of(found) : Optional.empty();
-        } catch (AwsFailure failure) {
-            if (failure.kind() != AwsFailure.Kind.REJECTED) {
-                throw failure;
-            }
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * At least the recorded snapshots of the last days, of any cluster.
-     *
-     * @param seen its snapshots show whether EC2 can select by time
-     */
-    public List<Snapshot> recentRecords(Instant since, Instant now, Facts seen) {
-        String doing = "describing recent snapshots of etcd volumes in " + region;
-        Optional<Snapshot> known = new EtcdSnapshots(List.copyOf(seen.snapshots().values())).records().stream().findFirst();
-        return known.filter(any -> searched.isEmpty()).flatMap(one -> recordsAt(doing, TimePrefixes.days(since, now), one))
-                .orElseGet(() -> etcdSnapshots().records());
     }
 
     /** The volumes of which a cluster was seen before they were made. */

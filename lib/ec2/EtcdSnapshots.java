@@ -6,11 +6,6 @@ import tags.EtcdTag;
 import tags.LiveTags;
 import tags.OwnTags;
 
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,36 +57,5 @@ record EtcdSnapshots(List<Snapshot> all) {
 
     private static String name(Snapshot snapshot) {
         return snapshot.tags().getOrDefault(LiveTags.NAME, "");
-    }
-
-    /**
-     * Values for a filter by time. EC2 knows no "earlier than", but compares times as text and
-     * takes wildcards. All times before 2026-03 are those that begin with 0, 1, 200, 201, 2020 to
-     * 2025, 2026-00 to 2026-02. There are at most nine for each digit.
-     */
-    static final class TimePrefixes {
-        private TimePrefixes() {}
-
-        /** The days from the first time to the second. */
-        static List<String> days(Instant from, Instant to) {
-            LocalDate end = LocalDate.ofInstant(to, ZoneOffset.UTC).plusDays(1);
-            return LocalDate.ofInstant(from, ZoneOffset.UTC)
-                    .datesUntil(end)
-                    .map(day -> day + "*")
-                    .toList();
-        }
-
-        static List<String> before(Instant at) {
-            String text = at.truncatedTo(ChronoUnit.SECONDS).toString();
-            List<String> prefixes = new ArrayList<>();
-            for (int n = 0; n < text.length(); n++) {
-                for (char digit = '0'; digit <= '9' && Character.isDigit(text.charAt(n)); digit++) {
-                    if (digit < text.charAt(n)) {
-                        prefixes.add(text.substring(0, n) + digit + "*");
-                    }
-                }
-            }
-            return prefixes;
-        }
     }
 }

@@ -6,6 +6,9 @@ import report.Problem;
 
 import sets.Labels;
 
+import tags.LiveTags;
+import tags.ProblemCode;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Repeats a refused request with fewer labels, so that no label blocks a restore or a backup. A
@@ -21,6 +25,9 @@ import java.util.function.Function;
  */
 public final class LabelFallback {
     private static final String TAG_POLICY = "TagPolicyViolation";
+
+    /** A snapshot gets this tag with an empty value, and is complete without that. */
+    private static final String EMPTIED = LiveTags.KUBERNETES_CLUSTER;
 
     /** By resource, the labels that the successful request did not have. */
     private final Map<String, Set<String>> leftOut = new TreeMap<>();
@@ -72,14 +79,16 @@ public final class LabelFallback {
     private static Set<String> suspects(
             AwsFailure refusal, Map<String, String> sent, Set<String> doubtful) {
         Set<String> labels = Labels.of(sent).keySet();
+        Set<String> emptied = "".equals(sent.get(EMPTIED)) ? Set.of(EMPTIED) : Set.of();
         Set<String> named = new TreeSet<>(labels);
+        named.addAll(emptied);
         named.removeIf(key -> !refusal.getMessage().contains("'" + key + "'"));
-        if (!named.isEmpty()) {
-            return named;
-        }
         Set<String> first = new TreeSet<>(labels);
         first.retainAll(doubtful);
-        return first.isEmpty() ? labels : first;
+        return Stream.of(named, first, labels)
+                .filter(keys -> !keys.isEmpty())
+                .findFirst()
+                .orElse(emptied);
     }
 
     private synchronized void remember(String resource, Set<String> keys) {
@@ -93,8 +102,18 @@ public final class LabelFallback {
     public synchronized List<Problem> warnings() {
         List<Problem> warnings = new ArrayList<>();
         String why = "an account policy rejected the request that included them";
-        leftOut.forEach(
-                (resource, keys) -> Labels.leftOut(resource, keys, why).ifPresent(warnings::add));
+        leftOut.forEach((resource, keys) -> {
+            List<String> labels = keys.stream().filter(Labels::isLabel).toList();
+            Labels.leftOut(resource, labels, why).ifPresent(warnings::add);
+        });
+        if (leftOut.values().stream().anyMatch(keys -> keys.contains(EMPTIED))) {
+            warnings.add(
+                    Problem.warning(
+                            ProblemCode.LABELS_LEFT_OUT,
+                            EMPTIED,
+                            "An account policy rejected an empty KubernetesCluster tag on the snapshots.",
+                            "If kops' snapshotController is enabled, the cluster may delete those that have its name in that tag. Add --lock to prevent that."));
+        }
         return warnings;
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -166,7 +167,7 @@ public final class LocalCluster implements AutoCloseable {
                         PAUSES,
                         () -> {
                             if (isStopped.getAsBoolean()) {
-                                throw new InterruptedIOException("interrupted");
+                                throw new CancellationException();
                             }
                             response.set(attempt(request));
                             return response.get().isPresent() || !isRunning(member);

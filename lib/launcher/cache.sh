@@ -37,8 +37,11 @@ lock() { # One build is enough, and JBang fails when two processes fetch at once
     until ln -s "$$" "$cache/lock" 2>/dev/null; do
         holder=$(readlink "$cache/lock")
         [ -z "$holder" ] || kill -0 "$holder" 2>/dev/null || rm -f "$cache/lock"
+        # The number may belong to some other process by now, above all if the holder was in another container.
+        [ -z "$(find "$cache/lock" -mmin +5 2>/dev/null)" ] || rm -f "$cache/lock"
         tries=$((tries + 1))
-        [ $tries -lt 900 ] || return 0 # After three minutes the number may belong to some other process.
+        [ $tries != 10 ] || echo "Waiting up to 3 minutes for another build. If none is running, delete $cache/lock" >&2
+        [ $tries -lt 900 ] || return 0
         sleep 0.2
     done
 }

@@ -1,9 +1,13 @@
 package restore;
 
 import account.Snapshot;
+import account.Volume;
 
 import cluster.EtcdCluster;
+import cluster.Facts;
 import cluster.Ledger;
+
+import report.Problem;
 
 import tags.EtcdTag;
 import tags.ProblemCode;
@@ -33,7 +37,10 @@ final class MemberLists {
 
     private final Map<String, MemberList> byEtcd = new HashMap<>();
 
+    private final Ledger ledger;
+
     MemberLists(Ledger ledger, List<EtcdCluster> statuses) {
+        this.ledger = ledger;
         statuses.forEach(etcd -> byEtcd.put(etcd.etcd(), resolve(ledger, statuses, etcd)));
     }
 
@@ -44,6 +51,48 @@ final class MemberLists {
 
     boolean isMember(String etcd, String member) {
         return of(etcd).members().contains(member);
+    }
+
+    Optional<Problem> refusalToShorten(String etcd, Volume volume) {
+        if (!mayBeOfOldCopies(etcd, volume)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.error(
+                        ProblemCode.MEMBERS_UNPROVEN,
+                        volume.id(),
+                        "The restored volumes of %s list fewer members than this one. They may be from before members were added."
+                                .formatted(etcd),
+                        "Add --state-store, or run snapshot-all and add --inspect."));
+    }
+
+    /**
+     * Whether this volume has listed more members, and only restored volumes vouch for the shorter
+     * list. Either members were removed since, or those volumes are from before some were added.
+     */
+    private boolean mayBeOfOldCopies(String etcd, Volume volume) {
+        Facts facts = ledger.facts();
+        List<String> list = of(etcd).members();
+        List<String> own =
+                EtcdTag.listed(volume, etcd)
+                        .map(EtcdTag::members)
+                        .or(() ->
+                                facts.snapshotsOf(volume.id()).stream()
+                                        .max(Comparator.comparing(Snapshot::startAt))
+                                        .flatMap(latest -> latest.record().members()))
+                        .orElse(list);
+        List<Volume> vouching =
+                ledger.clusters().volumes(ledger.cluster()).stream()
+                        .filter(each ->
+                                EtcdTag.listedOn(each).stream()
+                                        .anyMatch(tag -> tag.members().equals(list)))
+                        .toList();
+        return own.size() > list.size()
+                && own.containsAll(list)
+                && !vouching.isEmpty()
+                && vouching.stream().noneMatch(each -> each.snapshot().isEmpty())
+                && facts.memberByData(volume).isEmpty()
+                && !facts.specified().containsKey(etcd);
     }
 
     private static MemberList resolve(Ledger ledger, List<EtcdCluster> statuses, EtcdCluster etcd) {

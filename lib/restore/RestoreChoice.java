@@ -4,8 +4,10 @@ import account.Snapshot;
 import account.SnapshotRecord;
 import account.Trace;
 
+import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
+import cluster.Facts;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
 import cluster.Times;
@@ -109,7 +111,8 @@ final class RestoreChoice {
 
     /**
      * Newest first. A set that would only undo a rollback of one of these etcd clusters follows the
-     * set whose data it has. Copies of our sets come last if their age is unknown.
+     * set whose data it has. Copies of our sets come last if their age is unknown, and so do
+     * snapshots of blank volumes.
      */
     List<SnapshotSet> byPreference(Set<String> etcds) {
         Map<String, Instant> times = new HashMap<>();
@@ -132,8 +135,30 @@ final class RestoreChoice {
                 times.put(set.set(), time.minusNanos(1));
             }
         }
+        etcds.forEach(etcd -> latestBlank(etcd).forEach(set -> times.put(set.set(), Instant.MIN)));
         Comparator<SnapshotSet> byData = Comparator.comparing(set -> times.get(set.set()));
         return sets.stream().sorted(byData.reversed()).toList();
+    }
+
+    /** The sets since the last one with data. Older ones are not inspected. */
+    private List<SnapshotSet> latestBlank(String etcd) {
+        return sets.stream()
+                .filter(set -> set.etcd().equals(etcd))
+                .filter(set -> usable(set, SetProof.UNREAD).size() >= set.quorum())
+                .takeWhile(this::looksBlank)
+                .toList();
+    }
+
+    /** Without S3 backups, nothing shows that a quorum has failed to start on the new volumes. */
+    private boolean looksBlank(SnapshotSet set) {
+        Facts facts = ledger.facts();
+        boolean haveBackupsStopped =
+                facts.served().containsKey(set.etcd()) && set.beforeReplacement(facts).isPresent();
+        return (set.isTaggedEmpty(facts) || haveBackupsStopped) && !isReadIntact(set);
+    }
+
+    private boolean isReadIntact(SnapshotSet set) {
+        return options.inspections().apply(set).newestFirst().size() >= set.quorum();
     }
 
     /**
@@ -218,9 +243,46 @@ final class RestoreChoice {
                         new UnrestoredWrites(ledger, statusOf(set.etcd()), set)
                                 .warnings(duplicates(set)));
                 lossWarnings.addAll(unreadOfFailedVolumes(set));
+                mayBeBlank(set).or(() -> skippedAsBlank(set)).ifPresent(lossWarnings::add);
             }
         }
         return lossWarnings;
+    }
+
+    private Optional<Problem> mayBeBlank(SnapshotSet set) {
+        Optional<Snapshot> earlier = set.beforeReplacement(ledger.facts());
+        if (!set.isTaggedEmpty(ledger.facts()) && earlier.isEmpty() || isReadIntact(set)) {
+            return Optional.empty();
+        }
+        String other =
+                earlier.map(last -> last.record().set().orElse(last.id()))
+                        .map(name ->
+                                "the snapshots of the earlier volumes: --set "
+                                        + CommandWords.quoted(name))
+                        .orElse("an older snapshot set");
+        return Optional.of(
+                Problem.warning(
+                        Code.BLANK_SUSPECT,
+                        set.set(),
+                        "These snapshots of "
+                                + set.etcd()
+                                + " may have no data, because their volumes were new.",
+                        "Add --inspect to read them, or restore " + other));
+    }
+
+    private Optional<Problem> skippedAsBlank(SnapshotSet used) {
+        return latestBlank(used.etcd()).stream()
+                .findFirst()
+                .map(set ->
+                        Problem.warning(
+                                ProblemCode.NEWEST_SET,
+                                set.set(),
+                                "This later snapshot set of "
+                                        + set.etcd()
+                                        + " may have no data, because its volumes were new.",
+                                "If etcd has run on them, add --set "
+                                        + CommandWords.quoted(set.set())
+                                        + " --inspect"));
     }
 
     /** Only the operator knows when a volume that they have named has failed. */
@@ -522,6 +584,7 @@ final class RestoreChoice {
         Comparator<Part> byTime = Comparator.comparing(part -> rolledBack.timeOf(part.snapshot()));
         usable.sort(
                 byStart.thenComparing(byWal)
+                        .thenComparing(part -> SnapshotRecord.isMaybeEmpty(part.snapshot()))
                         .thenComparing(byTime.reversed())
                         .thenComparing(Part::member));
         return usable;

@@ -64,6 +64,7 @@ final class RestoreGuards {
             guards.refuseUnclearMembership();
             return guards.refusals;
         }
+        guards.checkDiscardRestoresData();
         if (plan.isApplied()) {
             guards.checkMemberLists();
             return guards.refusals;
@@ -73,7 +74,6 @@ final class RestoreGuards {
         guards.checkUntaggedVolumes();
         guards.checkEnoughMembers();
         guards.checkSurvivors();
-        guards.checkDiscardRestoresData();
         guards.checkStartOrder();
         guards.checkSingleMemberRestore();
         guards.checkMemberLists();
@@ -250,7 +250,7 @@ final class RestoreGuards {
             refuse(
                     ProblemCode.RESTORED_BEFORE,
                     survivor.id(),
-                    "this snapshot set was already restored beside the surviving volume",
+                    "this snapshot set was already restored alongside the surviving volume",
                     "to discard its data, first run: "
                             + Rollback.inWords(request.restore(), request.etcd()));
         }

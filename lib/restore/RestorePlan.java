@@ -110,16 +110,42 @@ final class RestorePlan {
                         .allMatch(copy -> volume.createdAt().isBefore(copy.createdAt()));
     }
 
-    /** The survivors to discard, if the quorum was restored beside them before this run. */
+    /** The survivors to discard, if the quorum was restored alongside them before this run. */
     List<Volume> survivorsBesideQuorum() {
-        if (!request.restoresQuorum() || discoverable().size() < created.size()) {
-            return List.of();
+        boolean isRestored = request.restoresQuorum() && discoverable().size() == created.size();
+        List<Volume> survivors = new ArrayList<>();
+        for (Claim claim : status.claimsNotRetired()) {
+            Volume volume = claim.volume();
+            boolean isOld = oldVolumes.stream().anyMatch(old -> old.volume.equals(volume));
+            boolean hasShared =
+                    isRestored && isDiscardedSurvivor(volume) && !hasWrongDataOrNeverRan(claim);
+            if (isOld ? hasShared : wouldEscapeDiscard(volume)) {
+                survivors.add(volume);
+            }
         }
-        return oldVolumes.stream()
-                .filter(old ->
-                        isDiscardedSurvivor(old.volume) && !hasWrongDataOrNeverRan(old.claim))
-                .map(OldVolume::volume)
-                .toList();
+        return survivors;
+    }
+
+    /** A volume that came after a finished discard has its data, and is no survivor. */
+    private boolean wouldEscapeDiscard(Volume volume) {
+        List<Volume> copies =
+                request.sources().stream()
+                        .flatMap(source -> createdFor(source).stream())
+                        .filter(this::isDiscoverable)
+                        .toList();
+        return request.discardsSurvivors()
+                && request.survivors().withWrites().contains(volume.id())
+                && isDiscoverable(volume)
+                && !copies.contains(volume)
+                && !copies.stream().map(Trace::of).allMatch(this::isOfDiscard);
+    }
+
+    /** Once kops has removed our tags from a copy, only the retired volumes show the discard. */
+    private boolean isOfDiscard(Trace copy) {
+        boolean hasRetired =
+                ledger.restores().retiredBy(request.restore()).stream()
+                        .anyMatch(old -> old.of().etcd().equals(request.etcd()));
+        return copy.discardsSurvivors() || copy.createdBy().isEmpty() && hasRetired;
     }
 
     /** Such a volume cannot have joined the quorum, even if it was created later. */

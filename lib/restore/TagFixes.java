@@ -463,6 +463,7 @@ public final class TagFixes {
                     ledger.members(membership.etcd()).hint());
             return;
         }
+        lists.refusalToShorten(membership.etcd(), volume).ifPresent(it -> refuse(volume.id(), it));
         if (!list.members().contains(membership.member())) {
             String key = EtcdTag.key(membership.etcd());
             refuse(Reason.of(Code.MEMBER_NOT_IN_LIST, key), volume.id(), who);

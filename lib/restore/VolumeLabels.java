@@ -9,7 +9,6 @@ import restore.RestoreRequest.MemberSource;
 
 import sets.Labels;
 
-import tags.EtcdTag;
 import tags.Membership;
 import tags.OwnTags;
 
@@ -37,8 +36,11 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
                 Labels.addMissing(all, Labels.of(volume.tags()));
             }
         }
-        snapshotOf(ledger, etcd, source)
-                .ifPresent(snapshot -> Labels.addMissing(all, recorded(snapshot, current)));
+        // Other tools add tags of their own, such as a date of deletion, which look like labels.
+        source.snapshot()
+                .filter(VolumeLabels::isOurs)
+                .or(() -> newestOfOurs(ledger, etcd, source.member()))
+                .ifPresent(snapshot -> Labels.addMissing(all, Labels.of(snapshot.tags())));
         Labels.addMissing(all, onEveryVolume(volumes));
         Set<String> doubtful = new TreeSet<>(all.keySet());
         doubtful.removeAll(current.keySet());
@@ -46,23 +48,18 @@ record VolumeLabels(Map<String, String> all, Set<String> doubtful) {
     }
 
     static Optional<Snapshot> snapshotOf(Ledger ledger, String etcd, MemberSource source) {
-        return source.snapshot().or(() -> newestSnapshot(ledger, etcd, source.member()));
+        return source.snapshot().or(() -> newestOfOurs(ledger, etcd, source.member()));
     }
 
-    private static Optional<Snapshot> newestSnapshot(Ledger ledger, String etcd, String member) {
+    private static Optional<Snapshot> newestOfOurs(Ledger ledger, String etcd, String member) {
         return ledger.clusters().records(ledger.cluster(), etcd).stream()
+                .filter(VolumeLabels::isOurs)
                 .filter(snapshot -> snapshot.record().member().equals(Optional.of(member)))
                 .max(Comparator.comparing(Snapshot::startAt).thenComparing(Snapshot::id));
     }
 
-    /**
-     * The labels that were copied from the volume. Other tools mix in tags of their own, so their
-     * snapshots are a last resort.
-     */
-    private static Map<String, String> recorded(Snapshot snapshot, Map<String, String> current) {
-        boolean isOurs = snapshot.tags().containsKey(OwnTags.SOURCE_VOLUME);
-        boolean hasVolumeTags = snapshot.tags().keySet().stream().anyMatch(EtcdTag::isKey);
-        return isOurs || hasVolumeTags && current.isEmpty() ? Labels.of(snapshot.tags()) : Map.of();
+    static boolean isOurs(Snapshot snapshot) {
+        return snapshot.tags().containsKey(OwnTags.SOURCE_VOLUME);
     }
 
     /** A key that every volume has may be required, even if the values differ. */

@@ -8,11 +8,14 @@ import cluster.Clusters;
 import cluster.Facts;
 import cluster.Ledger;
 
+import report.Problem;
+
 import sets.SnapshotSet.Part;
 
 import tags.EtcdTag;
 import tags.Membership;
 import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +77,30 @@ public final class OtherTools {
         return "export the snapshot as an S3 backup, then run recover: inspect-snapshot "
                 + snapshot
                 + " --export s3://STATE_STORE --yes";
+    }
+
+    /**
+     * Empty unless the name is that of another tool's snapshot set.
+     *
+     * @param done what only ours can be, such as "copied"
+     */
+    public static Optional<Problem> refusalOf(String name, List<Snapshot> ours, String done) {
+        boolean isOurs =
+                ours.stream()
+                        .anyMatch(each ->
+                                name.equals(each.id())
+                                        || name.equals(each.tags().get(OwnTags.SET)));
+        if (isOurs || !name.matches("snap-[0-9a-f]{8,17}")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.error(
+                        ProblemCode.NO_SNAPSHOT,
+                        name,
+                        "Only snapshot sets of snapshot-all can be "
+                                + done
+                                + ". A name that begins with snap- refers to another tool's snapshots.",
+                        "Use that tool, or take a new snapshot set with snapshot-all."));
     }
 
     /**

@@ -75,7 +75,7 @@ public final class SetFindings {
 
     private static Problem pending(SnapshotSet set) {
         return Problem.error(ProblemCode.SNAPSHOT_NOT_COMPLETED, set.set(), set.etcd() + ": a snapshot is still pending",
-                "to keep waiting, re-run with --set " + set.set());
+                "to keep waiting, re-run with --set " + set.set() + " while it is pending");
     }
 
     private static Problem skewed(SnapshotSet set, Severity severity) {

@@ -11,8 +11,12 @@ import java.util.Optional;
 
 import account.Snapshot;
 import cluster.EtcdCluster;
+import tags.EtcdTag;
+import tags.Membership;
 import tags.OwnTags;
 import tags.Worded;
+import cluster.Facts;
+import cluster.SnapshotSource;
 import cluster.Verdict;
 import sets.SnapshotPlan.Source;
 import account.SnapshotRecord;
@@ -139,8 +143,62 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
 
     /** Whether fewer than a quorum had data for certain. Only the data in the snapshots tells more. */
     public boolean isMaybeEmpty() {
-        long maybeEmpty = parts.stream().filter(p -> SnapshotRecord.isMaybeEmpty(p.snapshot)).count();
-        return maybeEmpty > 0 && parts.size() - maybeEmpty < quorum();
+        return leaveNoQuorum(parts.stream().filter(p -> SnapshotRecord.isMaybeEmpty(p.snapshot)).count());
+    }
+
+    /**
+     * Whether fewer than a quorum had data for certain, by our tags and the S3 backups. Unlike {@link #isMaybeEmpty}, this also holds
+     * for another tool's snapshots of the same volumes.
+     */
+    public boolean isTaggedEmpty(Facts facts) {
+        return leaveNoQuorum(parts.stream().filter(part -> isTaggedEmpty(part.snapshot, facts)).count());
+    }
+
+    private boolean isTaggedEmpty(Snapshot snapshot, Facts facts) {
+        Snapshot ours = snapshot.record().set().isPresent() ? snapshot : facts.snapshotsOf(snapshot.source()).stream()
+                .filter(each -> each.record().set().isPresent() && isWithinWeek(each.startAt(), snapshot.startAt()))
+                .max(Comparator.comparing(Snapshot::startAt)).orElse(snapshot);
+        boolean isOfMember = facts.volume(snapshot.source()).filter(EtcdTag::isOn).isPresent(); // The checks of that volume apply.
+        return SnapshotRecord.isMaybeEmpty(ours) && !isOfMember && !hasServedSince(firstOfVolume(snapshot, facts), facts);
+    }
+
+    /**
+     * The last snapshot of the members' earlier volumes, if those of this set may have been blank. Other tools do not record that, and
+     * a deleted volume no longer shows how it was created.
+     */
+    public Optional<Snapshot> beforeReplacement(Facts facts) {
+        List<Snapshot> earlier = parts.stream().flatMap(part -> beforeReplacement(part, facts).stream()).toList();
+        return earlier.stream().max(Comparator.comparing(Snapshot::startAt)).filter(_ -> leaveNoQuorum(earlier.size()));
+    }
+
+    /** The earlier snapshot must be recent, because retention may have deleted the first snapshots of an old volume. */
+    private Optional<Snapshot> beforeReplacement(Part part, Facts facts) {
+        Snapshot snapshot = part.snapshot;
+        boolean isRecorded = snapshot.record().set().isPresent() || snapshot.tags().containsKey(OwnTags.RESTORE);
+        if (isRecorded || !facts.isGone(snapshot.source())) {
+            return Optional.empty();
+        }
+        Instant first = firstOfVolume(snapshot, facts);
+        return facts.snapshots().values().stream()
+                .filter(each -> each.isCompleted() && each.startAt().isBefore(first) && isWithinWeek(each.startAt(), snapshot.startAt()))
+                .filter(each -> SnapshotSource.isOfMember(each, cluster, new Membership(etcd, part.member), facts))
+                .max(Comparator.comparing(Snapshot::startAt)).filter(_ -> !hasServedSince(first, facts));
+    }
+
+    private boolean leaveNoQuorum(long doubtful) {
+        return doubtful > 0 && parts.size() - doubtful < quorum();
+    }
+
+    private boolean hasServedSince(Instant time, Facts facts) {
+        return facts.served().getOrDefault(etcd, Instant.MIN).isAfter(time);
+    }
+
+    private static Instant firstOfVolume(Snapshot snapshot, Facts facts) {
+        return Times.earliest(facts.snapshotsOf(snapshot.source()), Snapshot::startAt).orElse(snapshot.startAt());
+    }
+
+    private static boolean isWithinWeek(Instant earlier, Instant later) {
+        return later.isBefore(earlier.plus(SnapshotRecord.SETTLED));
     }
 
     /** Whether prune-snapshots has begun to delete the set. Nobody knows what is left of it a moment later. */

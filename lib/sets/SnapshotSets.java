@@ -92,6 +92,10 @@ public final class SnapshotSets {
         List<SnapshotSet> all = new ArrayList<>();
         new OtherTools(cluster, sets, SavedData.of(used), facts).newest()
                 .ifPresent(newest -> all.addAll(upTo(newest, cluster, used)));
+        for (int n = 0; n < all.size(); n++) { // The earlier volumes may have been blank too.
+            all.get(n).beforeReplacement(used).filter(last -> all.stream().noneMatch(set -> set.set().equals(last.id())))
+                    .ifPresent(last -> all.addAll(upTo(last, cluster, used)));
+        }
         for (String name : begun) {
             if (used.snapshots().containsKey(name) && all.stream().noneMatch(set -> set.set().equals(name))) {
                 all.addAll(upTo(used.snapshots().get(name), cluster, used));

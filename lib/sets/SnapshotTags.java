@@ -40,7 +40,7 @@ public record SnapshotTags(Map<String, String> wanted, List<String> leftOut) {
      * iam_builder.go, addSnapshotPermissions). The tag is emptied, because EC2 copies it from the volume, and our policies allow no
      * DeleteTags on snapshots.
      */
-    public static void hideFromCluster(Map<String, String> tags) {
+    private static void hideFromCluster(Map<String, String> tags) {
         tags.replace(LiveTags.KUBERNETES_CLUSTER, "");
     }
 

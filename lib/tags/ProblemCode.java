@@ -73,7 +73,8 @@ public enum ProblemCode implements ReportCode {
     VOLUME_IMPOSSIBLE("EC2 does not accept the recorded volume type, size, IOPS or throughput",
             "specify --volume-type, --iops or --throughput"),
     CANNOT_PARK("stashing the old volume's discovery tags would exceed EC2's tag limits", "remove the volume's unused tags"),
-    NO_RESTORABLE_SET("no snapshot set can restore a quorum of every lost etcd cluster", "check what a snapshot set lacks: --set ID"),
+    NO_RESTORABLE_SET("no snapshot set can restore a quorum of every lost etcd cluster",
+            "run list-snapshots, which also shows older snapshots of other tools, and name one with --set ID"),
     NEWEST_SET("the latest restorable snapshot set, its age, and why newer ones were skipped. As a warning before a restore or"
                     + " start: a snapshot or volume may hold newer data", ""),
     STALE_SET("the latest restorable snapshot set is older than --max-age", "run snapshot-all and check the schedule"),
@@ -92,7 +93,8 @@ public enum ProblemCode implements ReportCode {
             "copy another snapshot set"),
     NOT_SHARED("the --to-profile account is not allowed to copy the snapshots",
             "share them and their KMS key; if they use the default EBS key, first copy them to another region with --kms-key"),
-    SET_REUSED("a snapshot set with this name exists, and lacks all later writes. It is refused, unless it is less than 3 hours old and has the current volumes",
+    SET_REUSED("a snapshot set with this name exists, and lacks all later writes. It is refused, unless it has the current volumes and"
+                    + " is less than 3 hours old. If it is complete and its name is not a time, the limit is 15 minutes from its start",
             "for new snapshots, use a new name or omit --set. To keep the existing snapshot set, use --protect"),
     SET_KEPT("why prune-snapshots keeps a snapshot set", ""),
     NOT_KEPT("the snapshot set is no longer retained, its deletion has already started, or the snapshot has failed and could block new ones", ""),
@@ -149,7 +151,8 @@ public enum ProblemCode implements ReportCode {
                     + " before importing. Do not apply a plan that replaces an etcd volume"),
     VOLUME_SETTINGS_DIFFER("a new volume's size, type or performance differs from its snapshot's source or from the cluster spec",
             "to choose other settings, specify --volume-type, --iops or --throughput"),
-    LABELS_LEFT_OUT("a new volume, snapshot or copy lacks some of your tags because of a policy or tag limit",
+    LABELS_LEFT_OUT("a new volume, snapshot or copy lacks some of your tags because of a policy or tag limit, or because only another tool's"
+                    + " snapshot has them",
             "if you need them (etcd does not), correct cloudLabels in the cluster spec once the cluster is healthy"),
     LABELS_INHERITED("the new volumes get these tags from the cluster's volumes, nodes or snapshots",
             "if one of them triggers a cleanup job, remove it from the new volumes"),

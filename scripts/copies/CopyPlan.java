@@ -13,10 +13,10 @@ import account.Snapshot;
 import cluster.Plan;
 import cluster.PlannedChange;
 import report.Problem;
+import tags.LiveTags;
 import tags.ProblemCode;
 import sets.Labels;
 import sets.SnapshotSet;
-import sets.SnapshotTags;
 import tags.OwnTags;
 import account.SnapshotRecord;
 
@@ -114,7 +114,7 @@ public record CopyPlan(Plan plan, Map<String, Map<String, String>> tags, List<Pr
         recorded.keySet().removeIf(key -> key.startsWith("aws:") || key.equals(OwnTags.KMS_KEY));
         recorded.putAll(Map.of(OwnTags.COPY_OF, from + "/" + source.id(), OwnTags.SOURCE_START_AT, source.startAt().toString(),
                 OwnTags.SOURCE_VOLUME, source.source(), OwnTags.ZONE, zone));
-        SnapshotTags.hideFromCluster(recorded);
+        recorded.remove(LiveTags.KUBERNETES_CLUSTER); // A tag policy may refuse the empty value that hides our snapshots from the cluster.
         if (SnapshotRecord.hidesItsAge(source)) {
             recorded.remove(OwnTags.SOURCE_START_AT);
         }

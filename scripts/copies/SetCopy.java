@@ -2,6 +2,7 @@ package scripts.copies;
 
 import account.Snapshot;
 
+import aws.AwsFailure;
 import aws.Connection;
 
 import change.Lookout;
@@ -108,9 +109,13 @@ public final class SetCopy {
                 new PlanRunner(ops, options).showOrApply(proposal, lookout, guard, copier);
         copier.labelsLeftOut().forEach(ops.report()::add);
 
-        // An earlier run may have made all copies, and ended before it locked them.
+        // An earlier run may have started all copies, and ended before they were completed and
+        // locked.
         boolean wasComplete =
                 result.outcome() == Outcome.UNCHANGED && first.plan().open(facts).isEmpty();
+        if (wasComplete) {
+            awaitEarlierRun(copier, options.isYes());
+        }
         if (options.isYes() && wasComplete) {
             List<String> copies =
                     first.plan().changes().stream().map(PlannedChange::resource).toList();
@@ -119,6 +124,23 @@ public final class SetCopy {
                     copies, why -> ops.loader().noteUnknown(chosen.name(), why, permission));
         }
         return result;
+    }
+
+    private void awaitEarlierRun(SnapshotCopier copier, boolean isYes) {
+        try {
+            existing.stream()
+                    .filter(Snapshot::isPending)
+                    .map(Snapshot::id)
+                    .forEach(copier::awaitCompletion);
+        } catch (AwsFailure failure) {
+            String again = ops.commands().same(isYes ? List.of("--yes") : List.of());
+            throw ops.awsErrors()
+                    .unfinished(
+                            "The copy of snapshot set " + chosen.name(),
+                            failure,
+                            Outcome.PARTIAL,
+                            again);
+        }
     }
 
     /**

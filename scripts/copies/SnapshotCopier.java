@@ -17,6 +17,7 @@ import report.Problem;
 import aws.AwsFailure;
 import aws.Connection;
 import aws.Retries;
+import change.ChangeMaker.ChangeResult;
 import change.ChangeMaker;
 import ec2.Ec2Queries;
 import ec2.Ec2Writer;
@@ -144,7 +145,10 @@ public final class SnapshotCopier implements ChangeMaker {
         return writer.stop().nanos() > end;
     }
 
-    private void awaitCompletion(String copy) {
+    void awaitCompletion(String copy) {
+        if (!how.awaitsCompletion) {
+            return;
+        }
         Stop stop = writer.stop();
         AtomicLong news = new AtomicLong(stop.nanos() + NEWS.toNanos());
         AtomicReference<List<Snapshot>> seen = new AtomicReference<>(List.of());
@@ -166,9 +170,7 @@ public final class SnapshotCopier implements ChangeMaker {
     @Override
     public String settled(PlannedChange change) {
         String copy = change.resource();
-        if (how.awaitsCompletion) {
-            awaitCompletion(copy);
-        }
+        awaitCompletion(copy);
         lock(copy);
         return copy;
     }

@@ -11,6 +11,7 @@ import command.Context;
 
 import report.Problem;
 
+import sets.OtherTools;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
@@ -38,6 +39,12 @@ public record Source(
 
     /** The snapshot set that --set names. Refuses an unknown name. */
     public SetToCopy named(String typed) {
+        Optional<Problem> ofOtherTool = OtherTools.refusalOf(typed, snapshots, "copied");
+        if (ofOtherTool.isPresent()) {
+            throw ops.refuse(
+                    List.of(ofOtherTool.get()),
+                    ops.commands().of("list-snapshots", "--cluster", cluster));
+        }
         String set = ops.names().set(typed, cluster, snapshots);
         Optional<SetToCopy> found = SetToCopy.named(set, sets());
         if (found.isEmpty()) {

@@ -21,9 +21,9 @@ public record CheckedClusters(Context ops) {
         SortedSet<String> names = new TreeSet<>(ops.scope().clusters(seen));
         if (ops.scope().cluster().isEmpty()) {
             Instant since = ops.now().minus(new DurationForm().convert(VanishedCluster.MAX_AGE));
-            List<Snapshot> recent = ops.session().queries().recentRecords(since, ops.now(), seen);
+            List<Snapshot> records = ops.session().queries().records();
             for (VanishedCluster gone :
-                    VanishedCluster.find(SnapshotSets.byCluster(recent), names, since)) {
+                    VanishedCluster.find(SnapshotSets.byCluster(records), names, since)) {
                 ops.report().add(gone.problem(ops.commands().awsOptions()));
                 names.add(gone.name());
             }

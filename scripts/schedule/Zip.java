@@ -47,6 +47,9 @@ public final class Zip {
                 zip.putNextEntry(stored(each.getKey(), each.getValue()));
                 zip.write(each.getValue());
             }
+        } catch (IOException unwritten) {
+            Files.deleteIfExists(part);
+            throw unwritten;
         }
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -18,7 +18,9 @@ import report.Report;
 
 import sets.SnapshotPlan.Source;
 import sets.SnapshotSet;
+import sets.SnapshotSets;
 
+import tags.OwnTags;
 import tags.ProblemCode;
 
 import java.time.Duration;
@@ -39,6 +41,9 @@ final class SetName {
      * 50, and Lambda then runs the function three times.
      */
     private static final Duration RETRY_PERIOD = Duration.ofHours(3);
+
+    /** Whoever repeats a finished run later wants a new backup, as before each deployment. */
+    private static final Duration RETRY_OF_FINISHED = Duration.ofMinutes(15);
 
     private final Context ops;
     private final SnapshotRun.Request request;
@@ -85,11 +90,30 @@ final class SetName {
     void searchEarlierUse(Clusters index, List<String> clusters) {
         if (!clusters.stream().map(index::volumes).allMatch(this::needsNoSearch)) {
             found = ops.session().queries().snapshotsOfSet(request.set());
-            for (String cluster : clusters) {
-                if (!index.volumes(cluster).isEmpty()) {
-                    mustBeRecent(cluster, foundOf(cluster));
-                }
+            List<String> present =
+                    clusters.stream().filter(cluster -> !index.volumes(cluster).isEmpty()).toList();
+            present.forEach(cluster -> mustBeRecent(cluster, foundOf(cluster)));
+            if (isByPerson() && present.stream().allMatch(this::isFinished)) {
+                present.forEach(this::mustBeJustTaken);
             }
+        }
+    }
+
+    /** Whether this run would have nothing to take, to tag or to wait for. */
+    private boolean isFinished(String cluster) {
+        List<Snapshot> set = foundOf(cluster);
+        return !set.isEmpty()
+                && set.stream().allMatch(each -> each.tags().containsKey(OwnTags.ZONE))
+                && !(request.waits() && set.stream().anyMatch(Snapshot::isPending))
+                && SnapshotSets.of(cluster, set).stream()
+                        .allMatch(SnapshotSet::isRestorableOnceCompleted);
+    }
+
+    private void mustBeJustTaken(String cluster) {
+        Instant now = ops.report().startedAt();
+        Instant last = Times.latest(found, Snapshot::startAt).orElseThrow();
+        if (last.plus(RETRY_OF_FINISHED).isBefore(now)) {
+            throw refuse(cluster, "is complete, but from " + TimeText.withAge(last, now));
         }
     }
 

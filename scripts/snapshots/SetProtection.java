@@ -25,6 +25,7 @@ import report.Outcome;
 import report.Problem;
 
 import sets.KeepUntil;
+import sets.OtherTools;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
@@ -43,7 +44,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The steps of --protect. It reads only snapshots, because a set is needed most once its volumes
@@ -105,9 +105,7 @@ public final class SetProtection {
         ops.names().clusters(facts, clusters, false);
         List<Snapshot> selected = ofSet.stream().filter(this::isOfSelectedEtcd).toList();
         if (selected.isEmpty()) {
-            Stream<String> names =
-                    all.stream().filter(this::isOfSelectedEtcd).map(SetProtection::setOf);
-            throw refuseUnknown(new Names(names.toList()));
+            throw refuseUnknown(all);
         }
         return selected;
     }
@@ -121,11 +119,19 @@ public final class SetProtection {
         return etcds.isEmpty() || etcds.contains(snapshot.record().etcd().orElse(""));
     }
 
-    private Foreseen refuseUnknown(Names existing) {
+    private Foreseen refuseUnknown(List<Snapshot> all) {
+        Names existing =
+                new Names(
+                        all.stream()
+                                .filter(this::isOfSelectedEtcd)
+                                .map(SetProtection::setOf)
+                                .toList());
         String summary =
                 "no snapshot set has this name; found in %s: %s"
                         .formatted(report.region(), existing.nearestInWords(request.set()));
-        Problem problem = Problem.error(ProblemCode.NO_SNAPSHOT, request.set(), summary);
+        Problem problem =
+                OtherTools.refusalOf(request.set(), all, "protected")
+                        .orElse(Problem.error(ProblemCode.NO_SNAPSHOT, request.set(), summary));
         return ops.refuse(List.of(problem), listCommand());
     }
 
@@ -144,7 +150,9 @@ public final class SetProtection {
                     return without(each -> KeepUntil.inEffect(List.of(each), until).isPresent());
                 };
         if (protect("tag", tags, id -> writer.tag(List.of(id), tags), unprotected)) {
-            ops.say("The snapshot set is protected for at least " + KeepTime.inWords(time));
+            ops.say(
+                    "The snapshot set is protected from pruning for at least "
+                            + KeepTime.inWords(time));
         }
     }
 

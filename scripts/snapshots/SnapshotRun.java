@@ -306,9 +306,9 @@ public final class SnapshotRun {
     public void reportProtection(Duration time) {
         String period = KeepTime.inWords(time);
         if (request.isDryRun()) {
-            ops.say("Would protect the snapshot set for " + period);
+            ops.say("Would protect the snapshot set from pruning for " + period);
         } else if (hasChangedAws && firstFailure.isEmpty()) {
-            ops.say("Protected the snapshot set for " + period);
+            ops.say("Protected the snapshot set from pruning for " + period);
         }
     }
 

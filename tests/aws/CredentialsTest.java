@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import support.Processes;
 import support.RecordingProxy;
@@ -63,6 +64,25 @@ class CredentialsTest {
             sso_region = eu-central-1
             [profile process]
             credential_process = echo '{"Version":1,"AccessKeyId":"PROCESS","SecretAccessKey":"x"}'
+            [profile both]
+            aws_access_key_id = BOTH
+            aws_secret_access_key = x
+            credential_process = echo '{"Version":1,"AccessKeyId":"PROCESS","SecretAccessKey":"x"}'
+            [profile own]
+            role_arn = arn:aws:iam::123456789012:role/ops
+            source_profile = own
+            aws_access_key_id = OWN
+            aws_secret_access_key = x
+            [profile chained]
+            role_arn = arn:aws:iam::123456789012:role/ops
+            source_profile = own
+            [profile spaced]
+            sso_session = my company
+            sso_account_id = 123456789012
+            sso_role_name = ops
+            [sso-session 'my company']
+            sso_start_url = https://portal.invalid/start
+            sso_region = eu-central-1
             [profile failing]
             credential_process = false
             [profile half]
@@ -177,6 +197,7 @@ class CredentialsTest {
                     --profile=keys AWS_ACCESS_KEY_ID=EXPORTED                    | PROFILE
                     AWS_ACCESS_KEY_ID=EXPORTED AWS_WEB_IDENTITY_TOKEN_FILE=token | EXPORTED
                     AWS_WEB_IDENTITY_TOKEN_FILE=token AWS_PROFILE=keys           | AssumeRoleWithWebIdentity
+                    AWS_WEB_IDENTITY_TOKEN_FILE=token AWS_PROFILE=role           | AssumeRole
                     AWS_PROFILE=role                                             | AssumeRole
                     --profile=role AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true      | AssumeRole
                     --profile=web                                                | AssumeRoleWithWebIdentity
@@ -187,6 +208,24 @@ class CredentialsTest {
     void the_first_configured_source_signs(String settings, String key) throws Exception {
         String told = verify(settings);
         assertEquals(Set.of(key), signers, told);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"both", "own", "chained", "spaced"})
+    void the_aws_cli_is_asked_about_a_profile_that_the_sdk_reads_differently(String profile)
+            throws Exception {
+        Path aws = Files.createDirectory(home.resolve("bin")).resolve("aws");
+        Files.writeString(
+                aws,
+                """
+                #!/bin/sh
+                echo '{"Version":1,"AccessKeyId":"CLI_'"$4"'","SecretAccessKey":"x"}'
+                """);
+        String settings =
+                "AWS_PROFILE=%s PATH=%s:/usr/bin:/bin".formatted(profile, aws.getParent());
+        assertTrue(aws.toFile().setExecutable(true));
+        String told = verify(settings);
+        assertEquals(Set.of("CLI_" + profile), signers, told);
     }
 
     @ParameterizedTest

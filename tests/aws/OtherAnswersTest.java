@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.NullSource;
 
 import practice.Cloud;
 import practice.Fault;
@@ -157,7 +158,7 @@ class OtherAnswersTest {
 
     /**
      * All volumes were replaced 20 days ago, and have as many snapshots as a fleet from their first
-     * day. Only a search by time reaches the given sets, because they are on the last page.
+     * day. The given sets are on the last page.
      */
     private static Harness.Ran verifyInFleet(OtherAnswer answer, World.Snapshot[]... sets) {
         World world = REPLACED;
@@ -167,20 +168,23 @@ class OtherAnswersTest {
         for (World.Snapshot last : Stream.of(sets).flatMap(Stream::of).toList()) {
             world = world.plus(last.id(last.id().replace("snap-0", "snap-e")));
         }
-        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick().pageCap(500).answer(answer))) {
+        Settings paged = RestoreFixture.quick().pageCap(500);
+        try (Cloud cloud = Cloud.start(world, answer == null ? paged : paged.answer(answer))) {
             return run(cloud, "verify-quorum-volumes");
         }
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"TIME_WILDCARD_AS_TEXT", "TIME_WILDCARD_REJECTED", "PAGE_BEFORE_FILTERS"})
+    @NullSource
+    @EnumSource(names = "PAGE_BEFORE_FILTERS")
     void an_older_set_shows_that_the_volumes_may_be_blank(OtherAnswer answer) {
         Harness.Ran ran = verifyInFleet(answer, Worlds.set("before", THREE, daysAgo(21)));
         assertTrue(ran.mustEnd("lost", 20).reasons("main").contains("BLANK_SUSPECT"), ran.shown());
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"TIME_WILDCARD_AS_TEXT", "TIME_WILDCARD_REJECTED", "PAGE_BEFORE_FILTERS"})
+    @NullSource
+    @EnumSource(names = "PAGE_BEFORE_FILTERS")
     void a_later_set_shows_that_they_are_in_use(OtherAnswer answer) {
         World.Snapshot[] before = Worlds.set("before", THREE, daysAgo(21));
         World.Snapshot[] later = Worlds.set("later", REPLACED, daysAgo(1));

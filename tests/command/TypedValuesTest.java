@@ -76,11 +76,12 @@ class TypedValuesTest {
             --failed             | [vol-0123456a, vol-0123456b] | VOL-0123456A,vol-0123456b
             --stop-node          | [i-0123456a, i-0123456b]     | i-0123456a i-0123456b
             --max-age --timeout --keep-within --keep-for | PT26H   | 26h|26 h|26H|26 hours|PT26H|1d2h
-            --max-age --timeout --keep-within --keep-for | PT1H30M | 90m|90min|1 hour and 30 minutes|1.5h
+            --max-age --timeout --keep-within --keep-for | PT1H30M | 90min|1 hour and 30 minutes|1.5h
+            --max-age --timeout | PT1H30M | 90m|1h30m
             --max-skew --within --interval               | PT336H  | 2w|2 weeks|14d|P14D
             --max-age                | PT6M    | 6m
             --keep-within --keep-for | PT4464H | 6m|6 m|06m|6m\s
-            --keep-within --keep-for | PT6M    | 6min|0h6m|360s
+            --keep-within --keep-for | PT6M    | 6min|0h6min|360s
             --keep-last --max-delete | 7             | 7|7\s
             --lock                   | 30            | 30|30d|30 Days
             --volume-type            | Optional[gp3] | GP3
@@ -102,7 +103,7 @@ class TypedValuesTest {
             --volume --failed | such as vol-      | arn:aws:ec2:eu-central-1:123456789012:volume/vol-01234567|vol-01234567,
             --snapshot | such as snap-            | "snap-01234567"|snap-01234567,snap-01234568
             --member   | use up to 63             | "b"|b,|a,b
-            --max-age --keep-within --keep-for | such as 90s | 6M|5|30m1h|"26h"|+6m|6m.
+            --max-age --keep-within --keep-for | is not a duration such as | 6M|5|30m1h|"26h"|+6m|6m.
             --keep-last --max-delete --iops | positive integer | +7|07|"7"
             --lock         | number of days       | 30m|4w|d
             --volume-type  | such as gp3          | gp3,

@@ -26,6 +26,7 @@ import practice.Worlds;
 
 import report.Problem;
 
+import restore.Proposal;
 import restore.Proposals;
 
 import sets.SetProof;
@@ -105,6 +106,26 @@ class AddedMembersTest {
     @Test
     void a_spec_with_the_members_of_the_copy_goes_back_to_it() {
         assertMembers(THREE, withSpec(THREE, read(LEFT, data("c", FIVE, LATER))));
+    }
+
+    @Test
+    void without_an_inspection_the_list_of_old_copies_is_not_written_to_a_survivor() {
+        World world =
+                ALL.withVolume(LOST, it -> it.fromSnapshot(Worlds.id("snap", "old a")))
+                        .withVolume(SURVIVOR, it -> it.tag(KEY, "c/a,b,c,d,e"));
+        World ofKops = world;
+        for (String member : THREE) {
+            world = world.without(Worlds.volumeId(C, "events", member));
+        }
+        assertEquals(List.of("MEMBERS_UNPROVEN"), refusalsOfRepair(DecisionsTest.facts(world)));
+        assertEquals(List.of(), refusalsOfRepair(withSpec(THREE, DecisionsTest.facts(world))));
+        assertEquals(List.of(), refusalsOfRepair(DecisionsTest.facts(ofKops)));
+    }
+
+    private static List<String> refusalsOfRepair(Facts facts) {
+        Proposal repair =
+                new Proposals(facts, C, List.of()).ofTags(Set.of("main"), Optional.empty());
+        return repair.refusals().stream().map(Problem::code).distinct().toList();
     }
 
     @Test

@@ -19,6 +19,7 @@ import support.Await;
 import support.Harness;
 import support.RestoreFixture;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The operator discards the survivors of main after the snapshot set was partly restored. */
@@ -41,6 +42,23 @@ class DiscardBesideCopiesTest {
         }
     }
 
+    @ParameterizedTest(name = "copies of {0}")
+    @ValueSource(strings = {"c", "b c"})
+    void a_survivor_that_is_younger_than_the_copies_is_not_left_tagged(String copied)
+            throws Exception {
+        try (RestoreFixture account = RestoreFixture.start(without("a", "b", "c"))) {
+            for (String member : copied.split(" ")) {
+                copyByHand(account, member);
+            }
+            account.cloud().clock().advance(Duration.ofHours(1));
+            account.makeBlankCopy(STOPPED.volume(volume("a")));
+            String survivor = account.only("main/a").id();
+
+            Harness.Ran ran = discard(account);
+            assertEquals(isTagged(account, survivor) ? 20 : 0, ran.code(), ran.shown());
+        }
+    }
+
     @Test
     void the_hint_of_the_refusal_leads_to_a_whole_discard() throws Exception {
         try (RestoreFixture account = RestoreFixture.start(without("a", "b"))) {
@@ -52,6 +70,17 @@ class DiscardBesideCopiesTest {
 
             assertFalse(isTagged(account, volume("c")));
             copies.forEach(copy -> assertFalse(isTagged(account, copy), copy));
+        }
+    }
+
+    @Test
+    void a_finished_discard_can_be_repeated_after_the_last_member_got_an_empty_volume() {
+        try (RestoreFixture account = RestoreFixture.start(without("a", "b"))) {
+            discard(account).mustEnd("done", 0);
+            account.startNodes(List.of("b", "c"));
+            account.restore("--etcd", "main", "--member", "a", "--empty", "--yes")
+                    .mustEnd("done", 0);
+            RestoreFixture.mustEndUnchanged(discard(account));
         }
     }
 

@@ -286,7 +286,9 @@ class StartedSetTest {
                 Processes.Started started = begin(a, "--start");
                 started.awaitErr("Read the data of main a", 1);
                 started.signal(signal);
-                assertEquals(signal.equals("INT") ? 130 : 137, started.end().code());
+                Processes.Ended ended = started.end();
+                assertEquals(signal.equals("INT") ? 130 : 137, ended.code());
+                assertFalse((ended.out() + ended.err()).contains("df -h"), ended.err());
                 Await.until("an empty folder", () -> isEmpty(folder.resolve("tmp")));
                 leavesNothing();
             }

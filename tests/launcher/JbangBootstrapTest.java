@@ -323,6 +323,40 @@ class JbangBootstrapTest {
     }
 
     @Test
+    void a_lock_from_another_container_is_named_and_taken_over_once_it_is_old() throws Exception {
+        built();
+        Path lock =
+                Files.createSymbolicLink(
+                        at.cache.resolve("lock"), Path.of("" + ProcessHandle.current().pid()));
+        at.writeWord("other");
+        Processes.Started waiting =
+                Processes.start(at.temp, at.env, at.clone.resolve("jbang").toString(), "stub");
+        waiting.awaitErr("If none is running, delete " + lock, 1);
+        at.run("touch", "-h", "-t", "202601010000", lock.toString());
+        assertEquals("other\n", waiting.end().out());
+    }
+
+    @Test
+    void a_shim_that_turns_to_an_older_java_is_refused_although_the_commands_are_built()
+            throws Exception {
+        Path old = Files.createDirectories(at.temp.resolve("old/bin")).getParent();
+        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
+        Files.writeString(
+                old.resolve("bin/java"),
+                "#!/bin/sh\necho '    java.home = %s' >&2\n".formatted(old));
+        assertTrue(old.resolve("bin/java").toFile().setExecutable(true));
+        Path shim = Files.createDirectories(at.temp.resolve("shims/bin")).resolve("java");
+        at.writeProgram("manager", "#!/bin/sh\nexec \"$CHOSEN/bin/${0##*/}\" \"$@\"\n");
+        Files.createSymbolicLink(shim, at.bin.resolve("manager"));
+        at.env.put("JAVA_HOME", at.temp.resolve("shims").toString());
+
+        at.env.put("CHOSEN", System.getProperty("java.home"));
+        assertEquals("first\n", at.stub().out());
+        at.env.put("CHOSEN", old.toString());
+        assertTrue(at.stub().err().contains(old + "/bin/java is too old"));
+    }
+
+    @Test
     void a_warm_run_needs_no_network_and_nothing_of_jbang() throws Exception {
         built();
         LauncherFixture.delete(at.temp.resolve("jbang dir"));

@@ -112,7 +112,7 @@ class CausesOnNodesTest extends OnNodesFixture {
         observe("quota-exceeded", "QUOTA_EXCEEDED QUOTA_EXCEEDED QUOTA_EXCEEDED");
         takeSet("over-quota");
         Harness.Ran tested = ended(launchScript("VerifySnapshots", "--start", "--etcd", "main"));
-        checks.add(() -> assertTrue(tested.warnings().contains("ALARM_ACTIVE"), tested.shown()));
+        checks.add(() -> assertTrue(tested.errors().contains("ALARM_ACTIVE"), tested.shown()));
 
         Harness.Ran plan = recover("--to", "over-quota").mustEnd("degraded", 21);
         assertTrue(plan.warnings().contains("ALARM_ACTIVE"), plan.shown());

@@ -3,6 +3,7 @@ package report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,5 +126,13 @@ class StreamsTest {
         Processes.Ended ended = shell(degraded, "verify --no-such-option 2>&-");
         assertEquals(2, ended.code());
         assertEquals("", ended.out());
+    }
+
+    @Test
+    void a_report_file_that_is_mounted_into_a_container_is_written() throws Exception {
+        assumeTrue(shell(healthy, "touch host mounted && mount --bind host mounted").code() == 0, "needs root");
+        Processes.Ended ended = shell(healthy, "verify --report mounted; code=$?; umount mounted; exit $code");
+        assertEquals(0, ended.code(), ended.err());
+        assertTrue(Files.readString(folder.resolve("host")).contains("\"healthy\""));
     }
 }

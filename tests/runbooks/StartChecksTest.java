@@ -11,10 +11,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import support.Checkout;
+import support.KubernetesValues;
 import support.Processes;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
 
 /** What the shell functions check before they start etcd, and what they show of its data. */
 @Tag("ci")
@@ -46,6 +51,7 @@ class StartChecksTest {
                     *status*) echo '[{"Status": {"header": {"revision": 70}}}]' ;;
                     *noted_revision) eval "$NOTED" ;;
                     *leases*) eval "$LEASE" ;;
+                    *minions*) eval "$NODE" ;;
                 esac
                 """);
     }
@@ -127,5 +133,28 @@ class StartChecksTest {
         String shown = run("LEASE", "echo " + lease + " | base64 -d", "last_write i-1").out();
 
         assertTrue(shown.startsWith("2026-11-21 02:03:04 UTC, "), shown);
+    }
+
+    @Test
+    void without_leases_it_is_the_last_change_of_the_newest_node() throws Exception {
+        byte[] node = KubernetesValues.node(Instant.parse("2026-11-21T02:03:04Z")).toByteArray();
+        String encoded = Base64.getEncoder().encodeToString(node);
+
+        String shown =
+                run("NODE", "echo " + encoded + " | base64 -d; echo", "last_write i-1").out();
+
+        assertTrue(shown.matches("2026-11-21 02:03:04 UTC, .*, or up to 5 min later\n"), shown);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash", "zsh"})
+    void sourcing_does_not_run_the_arguments_of_a_script(String program) throws Exception {
+        Path script =
+                Files.writeString(
+                        folder.resolve("my-commands.sh"),
+                        ". runbooks/commands.sh; close_ssh_session\n");
+        Processes.Ended ended =
+                Processes.run(Checkout.root(), program, script.toString(), "echo", "ran");
+        assertEquals("", ended.out() + ended.err());
     }
 }

@@ -125,19 +125,14 @@ class TrialRunbookTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        ", 6, true",
-        "TIME_WILDCARD_AS_TEXT, 0, true",
-        "PAGE_BEFORE_FILTERS, 6, false",
-    })
-    void the_check_of_the_assumptions_tells_the_answers_apart(
-            OtherAnswer answer, String found, boolean isFilteredFirst) throws Exception {
+    @CsvSource({", true", "PAGE_BEFORE_FILTERS, false"})
+    void the_check_of_the_assumption_tells_the_answers_apart(
+            OtherAnswer answer, boolean isFilteredFirst) throws Exception {
         RunbookTest.mustHaveTools(TRIAL);
         Settings usual = RestoreFixture.quick().emptyPages(false);
         try (Cloud cloud = Cloud.start(NEIGHBOUR, answer == null ? usual : usual.answer(answer))) {
-            List<String> output = paste(cloud, "SET=s1\n" + block("start-time")).lines().toList();
-            assertEquals(found, output.get(0));
-            assertEquals(isFilteredFirst, output.get(1).equals("null"), output.get(1));
+            String output = paste(cloud, block("vol-00000000")).strip();
+            assertEquals(isFilteredFirst, output.equals("null"), output);
         }
     }
 

@@ -170,6 +170,27 @@ class CopySnapshotsTest {
     }
 
     @Test
+    void a_second_run_waits_for_the_copies_of_the_first() {
+        try (Cloud cloud = Cloud.start(WITH_SET, RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(10)))) {
+            copy(cloud, "--yes", "--timeout", "3s").mustEnd("partial", 21);
+            copy(cloud, "--yes", "--no-wait").mustEnd("unchanged", 0);
+            assertEquals(List.of("SNAPSHOT_NOT_COMPLETED"), copy(cloud, "--yes", "--timeout", "3s").mustEnd("partial", 21).errors());
+            copy(cloud, "--timeout", "3s").mustEnd("partial", 21);
+            copy(cloud, "--yes").mustEnd("unchanged", 0);
+            assertTrue(cloud.snapshots(THERE).stream().allMatch(s -> s.state().equals("completed")));
+            eachMemberHasOneCopy(cloud);
+        }
+    }
+
+    @Test
+    void the_set_of_another_tool_is_not_called_missing() {
+        try (Cloud cloud = Cloud.start(WITH_SET, RestoreFixture.quick())) {
+            Harness.Ran ran = copy(cloud, "--set", "snap-0123456789abcdef0").mustEnd("refused", 20);
+            assertTrue(ran.out().contains("Only snapshot sets of snapshot-all can be copied"), ran.out());
+        }
+    }
+
+    @Test
     void what_cannot_be_restored_here_is_not_copied() {
         World lacking = WITH_SET.withoutSnapshot(WITH_SET.snapshots().get(0).id());
         try (Cloud cloud = Cloud.start(lacking, RestoreFixture.quick())) {

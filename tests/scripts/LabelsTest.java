@@ -20,6 +20,7 @@ import support.TruthTable;
 
 import tools.jackson.databind.JsonNode;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -305,8 +306,59 @@ class LabelsTest {
     @Test
     void labels_that_do_not_fit_on_a_copy_are_reported() {
         World world = RestoreFixture.withSet(THREE).withSnapshots(s -> s.tags(filledUp(s.tags())));
+        world = labelled(world, "new");
         try (Cloud cloud = start(world)) {
             mustReportAsLeftOut(copy(cloud).mustEnd("done", 0), "label-");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"three-masters", "nodes-gone"})
+    void a_policy_on_the_cluster_tag_costs_a_snapshot_set_only_a_warning(String world) {
+        Refusal policy = new Refusal.TagPolicy("KubernetesCluster", List.of(C));
+        try (Cloud cloud = start(labelled(Worlds.named(world), "new"), policy)) {
+            Harness.Ran ran = Harness.in(cloud).snapshotAll("--cluster", C).mustEnd("done", 0);
+            assertEquals(List.of("LABELS_LEFT_OUT"), ran.warnings());
+            assertEquals(List.of("a,b,c"), values(cloud.snapshots(), "etcd-ops/members"));
+            assertEquals(List.of("new"), values(cloud.snapshots(), KEY));
+
+            assertEquals(List.of(), copy(cloud).mustEnd("done", 0).warnings());
+            assertEquals(List.of("none"), values(cloud.snapshots(THERE), "KubernetesCluster"));
+        }
+    }
+
+    @Test
+    void the_tags_of_another_tool_are_named_and_not_inherited() {
+        World world = RestoreFixture.quorumLost();
+        world =
+                world.withSnapshots(s ->
+                        s.tags(THREE.volume(s.volumeId()).tags())
+                                .tag("DeleteOn", "2026-01-01")
+                                .tag("Backup", "daily"));
+        try (Cloud cloud = start(world)) {
+            Harness harness = Harness.in(cloud);
+            Harness.Ran ran =
+                    harness.paste(harness.restoreVolume("--cluster", C).next().getFirst());
+            mustReportAsLeftOut(ran.mustEnd("done", 0), "Backup=daily");
+            assertEquals(List.of("none"), onNewVolumes(cloud, "DeleteOn"));
+        }
+    }
+
+    @Test
+    void a_volume_from_a_snapshot_of_another_tool_gets_the_labels_of_our_last_set() {
+        World world =
+                recorded(
+                        withoutVolumes(RestoreFixture.nodesGone(THREE))
+                                .plus(Worlds.set("ours", THREE, Instant.now().minusSeconds(9000))),
+                        "old");
+        for (World.Snapshot each : Worlds.set("dlm", THREE, Instant.now().minusSeconds(60))) {
+            world = world.plus(each.tags(THREE.volume(each.volumeId()).tags()));
+        }
+        try (Cloud cloud = start(world, required("CreateVolume"))) {
+            Harness harness = Harness.in(cloud);
+            String apply = harness.restoreVolume("--cluster", C).next().getFirst();
+            assertTrue(apply.contains("--set snap-"), apply);
+            harness.paste(apply).mustEnd("done", 0);
         }
     }
 }

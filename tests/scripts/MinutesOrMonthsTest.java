@@ -24,7 +24,8 @@ class MinutesOrMonthsTest {
         "7m,        217 days,   1",
         "07 m,      217 days,   1",
         "24m,       744 days,   0",
-        "25m,       25 minutes, 2",
+        "36m,       1116 days,  0",
+        "7.5m,      5580 hours, 1",
         "7min,      7 minutes,  2",
         "7 minutes, 7 minutes,  2",
         "PT7M,      7 minutes,  2"
@@ -46,7 +47,7 @@ class MinutesOrMonthsTest {
     void keep_for_has_the_same_reading(String typed, String inWords, String until) {
         try (Cloud cloud = start(TWO_ETCDS)) {
             Harness.Ran plan = run(cloud, "snapshot-all --dry-run --keep-for " + typed);
-            assertTrue(plan.err().contains("for " + inWords), plan.err());
+            assertTrue(plan.err().contains("pruning for " + inWords), plan.err());
             run(cloud, plan.next().get(0)).mustEnd("done", 0);
             assertEquals(until, cloud.snapshots().get(0).tags().get("etcd-ops/keep-until"));
         }
@@ -62,11 +63,11 @@ class MinutesOrMonthsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"6m,", "6m\u00a0", "6m and "})
-    void months_with_something_after_them_are_not_taken_for_minutes(String typed) {
+    @ValueSource(strings = {"6m,", "6m\u00a0", "6m and ", "1d6m", "1h 30m", "9999m", "1y"})
+    void an_unclear_duration_is_not_taken_for_minutes(String typed) {
         Harness.Ran ran =
                 new Harness(null).prune("--cluster", Worlds.CLUSTER, "--keep-within", typed);
         assertEquals(2, ran.code(), ran.err());
-        assertTrue(ran.err().contains("is not a duration"), ran.err());
+        assertTrue(ran.err().contains("6m (months) or 90min"), ran.err());
     }
 }

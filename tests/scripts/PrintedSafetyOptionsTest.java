@@ -43,7 +43,7 @@ class PrintedSafetyOptionsTest {
                             "--keep-daily=1",
                             "--keep-weekly 1",
                             "--keep-monthly 1",
-                            "--keep-within 30m",
+                            "--keep-within 30min",
                             "--keep-set h1",
                             "--keep-set h3",
                             "--max-delete 3",

@@ -101,10 +101,10 @@ class SnapshotAllNamesTest {
 
     @Test
     void a_recent_set_in_the_archive_is_no_success() {
-        World.Snapshot[] set = sets(TWO_ETCDS, 1);
+        World.Snapshot[] set = sets(TWO_ETCDS, 0);
         set[0] = set[0].storageTier("archive");
         try (Cloud cloud = start(TWO_ETCDS.plus(set))) {
-            run(cloud, "snapshot-all --set h1").mustEnd("degraded", 21);
+            run(cloud, "snapshot-all --set h0").mustEnd("degraded", 21);
         }
     }
 
@@ -131,6 +131,45 @@ class SnapshotAllNamesTest {
             Harness.Ran retry = run(cloud, first.next().get(1)).mustEnd(outcome, code);
             assertTrue(retry.texts("problems", "code").contains("SET_REUSED"), retry.shown());
             assertEquals(snapshots, cloud.snapshots().size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "before-deploy, 14, unchanged, 0",
+        "before-deploy, 16, refused, 20",
+        "2026-11-18T12:30:00Z, 90, unchanged, 0"
+    })
+    void a_finished_run_with_a_chosen_name_can_be_repeated_for_15_minutes(
+            String set, int minutes, String outcome, int code) {
+        try (Cloud cloud = start(TWO_ETCDS)) {
+            run(cloud, "snapshot-all --set " + set).mustEnd("done", 0);
+            cloud.clock().advance(Duration.ofMinutes(minutes));
+            run(cloud, "snapshot-all --set " + set).mustEnd(outcome, code);
+        }
+    }
+
+    @Test
+    void the_wait_for_a_pending_set_can_be_continued() {
+        var slow = RestoreFixture.quick().snapshotTakes(Duration.ofMinutes(90));
+        try (Cloud cloud = Cloud.start(TWO_ETCDS, slow.clock(PracticeClock.manual(ago(0))))) {
+            run(cloud, "snapshot-all --set mine").mustEnd("partial", 21);
+            run(cloud, "snapshot-all --set mine --no-wait").mustEnd("refused", 20);
+            run(cloud, "snapshot-all --set mine").mustEnd("unchanged", 0);
+        }
+    }
+
+    @Test
+    void a_finished_cluster_does_not_block_the_retry_for_the_others() {
+        World fleet = Worlds.fleet(3);
+        String first = sets(fleet, 1)[0].tags().get("etcd-ops/cluster");
+        World.Snapshot[] done =
+                Stream.of(sets(fleet, 1))
+                        .filter(it -> first.equals(it.tags().get("etcd-ops/cluster")))
+                        .toArray(World.Snapshot[]::new);
+        try (Cloud cloud = start(fleet.plus(done))) {
+            Harness.in(cloud).snapshotAll("--set", "h1").mustEnd("done", 0);
+            assertEquals(18, cloud.snapshots().size());
         }
     }
 

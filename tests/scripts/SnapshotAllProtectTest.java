@@ -152,4 +152,15 @@ class SnapshotAllProtectTest {
             assertEquals(List.of(), cloud.journal());
         }
     }
+
+    @Test
+    void the_set_of_another_tool_is_not_called_missing() {
+        try (Cloud cloud = start(OLD)) {
+            Harness.Ran ran =
+                    run(cloud, "snapshot-all --keep-for 1d --protect snap-0123456789abcdef0");
+            assertTrue(
+                    ran.mustEnd("refused", 20).out().contains("of snapshot-all can be protected"),
+                    ran.out());
+        }
+    }
 }

@@ -278,7 +278,7 @@ class SnapshotAllTest {
         try (Cloud cloud = Cloud.start(Worlds.named("three-masters"), QUICK.snapshotTakes(Duration.ofHours(1)))) {
             Harness.Ran ran = snapshotAll(cloud, "--timeout", "0s", "--set", "s1").mustEnd("partial", 21);
             assertEquals(List.of("SNAPSHOT_NOT_COMPLETED s1", "SNAPSHOT_NOT_COMPLETED s1"), ran.refusals(), ran.shown());
-            cloud.clock().advance(Duration.ofHours(2));
+            cloud.clock().advance(Duration.ofMinutes(40));
             snapshotAll(cloud, "--set", "s1").mustEnd("unchanged", 0);
             assertEquals(6, cloud.snapshots().size());
         }

@@ -23,6 +23,18 @@ public final class KubernetesValues {
         return wrapped("ConfigMap", message(metadata, text(data)));
     }
 
+    /** Of its three field managers, the second has written last. */
+    public static ByteString node(Instant changedAt) {
+        ByteString metadata = message(text("node"));
+        for (int earlier : new int[] {900, 0, 60}) {
+            ByteString manager =
+                    message(text("kubelet"), NONE, NONE, time(changedAt.minusSeconds(earlier)));
+            byte[] field17 = {(byte) 0x8a, 0x01, (byte) manager.size()};
+            metadata = metadata.concat(ByteString.copyFrom(field17)).concat(manager);
+        }
+        return wrapped("Node", message(metadata));
+    }
+
     private static ByteString wrapped(String kind, ByteString object) {
         return text("k8s\0").concat(message(message(text("v1"), text(kind)), object));
     }

@@ -44,7 +44,7 @@ final class Filters<T> {
         for (Call filter : call.structures("Filter")) {
             String name = filter.required("Name");
             Function<T, Collection<String>> facts = facts(name);
-            List<Predicate<String>> patterns = filter.list("Value").stream().map(value -> pattern(call, name, value)).toList();
+            List<Predicate<String>> patterns = filter.list("Value").stream().map(Filters::pattern).toList();
             if (patterns.isEmpty()) {
                 throw Ec2Error.of("InvalidParameterValue", "The filter '%s' has no values", name);
             }
@@ -72,14 +72,6 @@ final class Filters<T> {
 
     static boolean isLiteral(String value) {
         return value.chars().noneMatch(c -> c == '*' || c == '?' || c == '\\');
-    }
-
-    private static Predicate<String> pattern(Call call, String name, String value) {
-        boolean isTimeWildcard = name.equals("start-time") && !isLiteral(value);
-        if (isTimeWildcard && call.gets(OtherAnswer.TIME_WILDCARD_REJECTED)) {
-            throw Ec2Error.value(value, name, "Expected a timestamp.");
-        }
-        return isTimeWildcard && call.gets(OtherAnswer.TIME_WILDCARD_AS_TEXT) ? value::equals : pattern(value);
     }
 
     private static Predicate<String> pattern(String value) {

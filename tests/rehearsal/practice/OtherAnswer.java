@@ -11,10 +11,6 @@ public enum OtherAnswer {
     UNLOCKED_ID_REJECTED,
     /** DescribeLockedSnapshots lists such an id, without a state. */
     UNLOCKED_ID_LISTED,
-    /** The filter start-time takes a wildcard as text, so that nothing matches. */
-    TIME_WILDCARD_AS_TEXT,
-    /** The filter start-time fails for a wildcard. */
-    TIME_WILDCARD_REJECTED,
     /** IAM sees the source of CopySnapshot in the region that is called, instead of its own. */
     COPY_SOURCE_IN_DESTINATION
 }
