@@ -422,7 +422,7 @@ can_detach() ( # volume
 # Succeeds when these nodes, or all running ones, accept a login and have their etcd manifests.
 nodes_have_booted() ( # [node...]
     all=$*
-    [ -n "$all" ] || all=$(runs_node '*') || exit
+    [ -n "$all" ] || all=$(running_nodes) || exit
     call_nodes $all -- check_manifest etcd-main
 )
 
@@ -490,12 +490,19 @@ check_plan() ( # command...
         cat "$folder/table" && echo 'There is no plan to apply. Nothing was stopped' >&2 && exit 1
     fi
     case $* in *--failed*) check_named_failed "$folder/report" "$*" || exit ;; esac
-    # A long refusal has no room for the recovery point.
-    if grep -q '"create_volume"' "$folder/report" && ! grep -q 'Recovery point  ' "$folder/table"; then
-        "$@" -o table --verbose >"$folder/table" 2>&1
-    fi
     echo 'A plan exists' && print_restore_cost "$folder/table" "$folder/report" && print_rollback_cost "$folder/report"
 )
+
+# Puts the latest snapshot set that can restore $ETCDS into SET, unless that has a name already.
+choose_set() {
+    [ -z "${SET:-}" ] || { echo "Using the snapshot set in SET, $SET. To use the latest one, run SET= and repeat this block" && return; }
+    if [ -n "${DISCARD:-}" ]; then
+        echo 'With DISCARD, put a snapshot set from before the damage into SET. ./jbang list-snapshots lists them' >&2 && return 1
+    fi
+    set -- ./jbang restore-volume --etcd "${ETCDS:?}" --inspect ${FAILED:-}
+    SET=$("$@" -o json 2>/dev/null | jq -r '.sets[0].set // empty')
+    [ -n "$SET" ] || { "$@" -o table; echo 'No snapshot set was chosen. Nothing was stopped' >&2 && return 1; }
+}
 
 # Leaves out the rest of the screen, whose refusal and next commands are not those of the runbook.
 print_restore_cost() { # screen, report
@@ -543,15 +550,15 @@ check_failed() ( # node...
     for node; do volumes=$(attached_volumes "$node") && refuse_working "$node" $volumes || exit; done
 )
 
-# Sets LOST to the etcd clusters for which this plan makes volumes, LIVING to the nodes of their other members, and NODE to the node
+# Sets ETCDS to the etcd clusters for which this plan makes volumes, LIVING to the nodes of their other members, and NODE to the node
 # that is to take the volumes: one in their zone that holds none of these etcd clusters.
 read_plan() { # report of verify-quorum-volumes, report with the plan
     made='[.changes[] | select(.action == "create_volume")]'
-    LOST=$(jq -er "$made | map(.etcd) | unique | join(\" \") | select(. != \"\")" "$2") &&
-        LIVING=$(jq -r --arg lost "$LOST" '[.etcd_clusters[] | select(.etcd | IN($lost | split(" ")[])).members[]
+    ETCDS=$(jq -er "$made | map(.etcd) | unique | join(\" \") | select(. != \"\")" "$2") &&
+        LIVING=$(jq -r --arg lost "$ETCDS" '[.etcd_clusters[] | select(.etcd | IN($lost | split(" ")[])).members[]
             | select(.counted).claims[].attached_to // empty] | unique[]' "$1") &&
         found=$(nodes "$(search_term "$(jq -r "${made}[0].after.zone" "$2")")") || return
-    NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$NODE is waiting for volumes: $LOST"
+    NODE=$(printf '%s\n' "$found" | grep -v -x -F "$LIVING") && echo "$NODE is waiting for volumes: $ETCDS"
 }
 
 # kops writes a comment before the JSON.
@@ -958,7 +965,7 @@ compare_revisions() ( # node...
     revision=$(statuses "$@" 2>/dev/null | jq 'map(.header.revision) | max // empty')
     written=$(last_write "$@" 2>/dev/null)
     printf '%s\n' "${ETCD:-main}: revision ${revision:-unknown}, last write ${written:-unknown, because no Lease or Node can be read}"
-    running=$(runs_node '*') || running=$*
+    running=$(running_nodes) || running=$*
     call_nodes $running -- noted_revision 2>/dev/null | awk -v now="$revision" '
         { before = $1; sub(/^[^ ]* /, ""); print "  Before the stop: revision " before " on " $0 }
         before + 0 > highest + 0 { highest = before }
@@ -1006,6 +1013,8 @@ check_quorum() ( # node...
     members=$(printf '%s\n' "$tags" | awk -F , '{ print NF }' | sort -n | head -n 1) # if the tags disagree, refuse the least
     named=$(printf '%s\n' "$@" | sort -u)
     count=$(($(printf '%s\n' "$named" | wc -l))) quorum=$((members / 2 + 1))
+    largest=$(($(printf '%s\n' "$tags" | awk -F , '{ print NF }' | sort -n | tail -n 1) / 2 + 1))
+    [ $count -le $largest ] || refuse_race $largest "$@" || exit
     [ $count -lt $quorum ] || exit 0
     all=$(nodes) || exit
     for node in $(printf '%s\n' "$all" | grep -v -x -F "$named"); do
@@ -1015,6 +1024,18 @@ check_quorum() ( # node...
     [ $count -lt $quorum ] || exit 0
     echo "${ETCD:-main} needs $quorum of $members members to elect a leader, but only $count would be running. Nothing was started." >&2
     echo "Specify the nodes of at least $quorum members. verify-quorum-volumes shows which ones must start first." >&2
+    exit 1
+)
+
+# Of exactly a quorum, the member with the newest WAL leads. Of more, restored members can outvote it before it has started.
+refuse_race() ( # quorum, node...
+    quorum=$1 && shift
+    volumes=$(run_aws ec2 describe-volumes --output text --query "Volumes[?State!='error'].[State,SnapshotId]" --filters "$(cluster_filter)" \
+        "Name=tag-key,Values=$(etcd_tag)" "Name=tag:kubernetes.io/cluster/$(search_term "$KOPS_CLUSTER_NAME"),Values=owned") || exit
+    [ "$(printf '%s\n' "$volumes" | wc -l)" -gt "$quorum" ] || exit 0
+    printf '%s\n' "$volumes" | grep -q '^available.*-' && ! has_leader "$@" >/dev/null 2>&1 || exit 0
+    echo "More than $quorum members of ${ETCD:-main} would start, and older data could win the election. Nothing was started." >&2
+    echo 'See runbooks/restore-troubleshooting.md, Members must start in order' >&2
     exit 1
 )
 
@@ -1038,7 +1059,7 @@ report_no_leader() { # node...
 unblock_members() ( # node...
     blocked=$(call_nodes "$@" -- report_blocked 2>/dev/null) || :
     [ -n "$blocked" ] || exit 0
-    all=$(printf '%s\n' "$@" "$(runs_node '*')" | sort -u)
+    all=$(printf '%s\n' "$@" "$(running_nodes)" | sort -u)
     call_nodes $all -- commits 2s >/dev/null 2>&1 || :
 )
 
@@ -1084,6 +1105,11 @@ start_api_servers_after_main() ( # node...
         echo "The API servers were not started because main has no leader. Recover main next" >&2
     fi
 )
+
+# Runs a function for the etcd clusters in ETCDS.
+each_etcd() { # function, argument...
+    ETCD=${ETCDS:?} sh "$etcd_ops_folder/runbooks/commands.sh" "$@"
+}
 
 for_each_etcd() ( # command...
     for ETCD in ${ETCD:-main}; do "$@" || exit; done
@@ -1199,7 +1225,7 @@ empty_member() ( # node
 
 # Prints "INSTANCE (member NAME)" for each node on which etcd answers a read.
 serving_members() (
-    all=$(runs_node '*') || exit
+    all=$(running_nodes) || exit
     call_nodes $all -- answers_read 2>/dev/null | sed -n '/^i-/p'
 )
 
@@ -1219,7 +1245,7 @@ start_nodes() { # zone...
 # A node starts every etcd cluster as it boots. Only a running node can name their stores.
 check_all_backup_stores() (
     [ -z "${ETCD_OPS_RUN:-}" ] || exit 0
-    for node in $(runs_node '*'); do
+    for node in $(running_nodes); do
         connect "$node" || continue
         ETCD='main events cilium leases' && for_each_etcd check_backup_store "$node"
         exit
@@ -1318,6 +1344,10 @@ launch_node() { # zone
     [ -z "$empty_groups" ] || return 0
     [ "$(runs_node "$1" | wc -l)" -lt "$(printf '%s\n' "$groups" | wc -l)" ] ||
         echo "Every Auto Scaling group in $1 has a running node. If verify-quorum-volumes still asks for nodes there, see $page" >&2
+}
+
+running_nodes() {
+    runs_node '*'
 }
 
 runs_node() { # zone, or * for all

@@ -139,7 +139,7 @@ public final class FixTags extends ReportingCommand {
         named.forEach(id -> ops.names().mustSeeVolume(id, facts, ops.namedCluster()));
 
         // With --yes, both paths change tags one call at a time, and plan again before each call.
-        VolumeChanges changes = new VolumeChanges(ops, plan);
+        VolumeChanges changes = new VolumeChanges(ops, plan, inspection);
         if (retires) {
             Retirement retirement = new Retirement(ops, volume);
             Proposal proposal = retirement.propose(facts);

@@ -26,6 +26,8 @@ package scripts;
 
 import account.VolumeSpec.Wish;
 
+import apply.VolumeChanges;
+
 import change.PlanOptions;
 
 import command.ClusterOptions;
@@ -234,7 +236,8 @@ public final class RestoreVolume extends ReportingCommand {
                         ops, stores, inspection, Optional.ofNullable(set), snapshot != null);
         if (rollback != null) {
             // With --yes: untags the restored volumes, then gives the old ones their tags back.
-            return new RollbackRun(ops, state, rollback).showOrApply(plan).outcomeOrThrow();
+            VolumeChanges changes = new VolumeChanges(ops, plan, inspection);
+            return new RollbackRun(ops, state, rollback).showOrApply(changes).outcomeOrThrow();
         }
         // Looks up the named set, member and snapshot.
         RestoreRun run = new RestoreRun(ops, state, request(), inspection, plan);

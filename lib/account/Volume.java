@@ -61,12 +61,6 @@ public record Volume(
                 List.of(), tags);
     }
 
-    /** The same volume, attached to one node since this time. */
-    public Volume heldBy(String instance, String device, Instant since) {
-        return new Volume(id, "in-use", zone, createdAt, sizeGib, type, iops, throughput, encrypted, kmsKey, snapshot,
-                List.of(new Attachment(instance, device, "attached", since)), tags);
-    }
-
     /** The instance that holds it, also while attaching or detaching. */
     public Optional<String> attachedTo() {
         return held().map(Attachment::instance);

@@ -18,6 +18,8 @@ import command.Context;
 
 import ec2.Ec2Writer;
 
+import image.Inspection;
+
 import report.Foreseen;
 import report.Problem;
 
@@ -25,10 +27,7 @@ import restore.Proposal;
 import restore.RecoveryPoints;
 import restore.Restore;
 
-import sets.SetProof;
-import sets.SnapshotSet;
-
-import steps.RecoverySteps;
+import steps.StepReport;
 import steps.StopFirst;
 
 import tags.ProblemCode;
@@ -38,23 +37,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Shows or applies a plan for etcd volumes, and reports the recovery steps that are left. */
+/** Shows or applies a plan for etcd volumes, and reports the next step. */
 public final class VolumeChanges {
     private final Context ops;
     private final PlanOptions options;
-    private final Function<SnapshotSet, SetProof> known;
+    private final Inspection inspection;
 
-    public VolumeChanges(Context ops, PlanOptions options) {
-        this(ops, options, set -> SetProof.UNREAD);
-    }
-
-    /**
-     * @param known what this run has found out about the data in a snapshot set
-     */
-    public VolumeChanges(Context ops, PlanOptions options, Function<SnapshotSet, SetProof> known) {
+    public VolumeChanges(Context ops, PlanOptions options, Inspection inspection) {
         this.ops = ops;
         this.options = options;
-        this.known = known;
+        this.inspection = inspection;
     }
 
     /**
@@ -112,9 +104,9 @@ public final class VolumeChanges {
     /** The check of one volume cannot know which nodes must stop, or whether that is enough. */
     private Proposal withAdvice(Proposal refused, StopFirst stop) {
         String hint =
-                stop.helps()
-                        ? "stop etcd, but leave the nodes running: " + command(stop)
-                        : "do not stop etcd, because " + stop.obstacle();
+                stop.obstacle()
+                        .map(why -> "do not stop etcd, because " + why)
+                        .orElse("stop etcd, but leave the nodes running: " + command(stop));
         return refused.withHint(ProblemCode.STILL_ATTACHED, hint);
     }
 
@@ -131,8 +123,7 @@ public final class VolumeChanges {
     }
 
     private String command(StopFirst first) {
-        return ops.commands()
-                .onNodes(ops.namedCluster(), first.stop().etcds(), first.stop().words());
+        return new StepReport(ops, ops.namedCluster()).line(first.stop());
     }
 
     /**
@@ -143,7 +134,8 @@ public final class VolumeChanges {
         try {
             // Nodes may have come or gone while the changes were made.
             Facts now = done.isEmpty() ? facts : ops.session().queries().withNodes(facts);
-            new RecoverySteps(ops).add(now, cluster, done, known);
+            new StepReport(ops, cluster)
+                    .add(now, done, inspection.reportingTo(ops.scratch().report())::proof);
         } catch (AwsFailure unseen) {
             ops.report().next(ops.commands().verify(cluster));
         }

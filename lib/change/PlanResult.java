@@ -15,8 +15,8 @@ import java.util.Optional;
  *
  * @param statuses those of the etcd clusters at the end
  * @param done the changes that this run has made
- * @param toContinueFrom the facts for further recovery steps. Empty if the next step is to apply
- *     the plan, or to repeat the command.
+ * @param toContinueFrom the facts for the next step. Empty if that is to apply the plan, or to
+ *     repeat the command.
  */
 public record PlanResult(
         Outcome outcome,

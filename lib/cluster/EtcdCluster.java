@@ -258,9 +258,7 @@ public record EtcdCluster(
     public boolean hasUnexplainedVolume() {
         boolean isAnyByHand =
                 claims().stream().anyMatch(c -> c.has(Code.TAG_MISSING) && mayBeByHand(c.volume()));
-        return isAnyByHand
-                || known.known() == Members.Known.TOO_FEW
-                || nearMisses.stream().anyMatch(Claim::isMisnamed);
+        return isAnyByHand || known.areInDoubt() || nearMisses.stream().anyMatch(Claim::isMisnamed);
     }
 
     private boolean mayBeByHand(Volume volume) {

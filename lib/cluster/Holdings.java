@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -195,7 +196,7 @@ public final class Holdings {
 
     /**
      * Whether the volume holds an older state of the other one. Without a reading, this is only
-     * known of an unused copy. Recovery steps do not rely on that, and read both.
+     * known of an unused copy. The next step does not rely on that, and has both read.
      */
     public boolean isOlderCopy(Volume copy, Volume other) {
         Optional<Membership> member = facts.memberByData(copy);
@@ -254,7 +255,9 @@ public final class Holdings {
         List<Content> others = new ArrayList<>();
         for (Volume volume : withData(etcd)) {
             Content read = data(volume);
-            (read.isCurrent() && read.members().equals(members) ? listing : others).add(read);
+            if (!isRemoved(volume)) {
+                (read.isCurrent() && read.members().equals(members) ? listing : others).add(read);
+            }
         }
         for (Content newer : listing) {
             others.removeIf(other -> other.isBehind(newer));
@@ -298,23 +301,21 @@ public final class Holdings {
         return read(etcd).stream().anyMatch(volume -> isQuorum(data(volume), votes));
     }
 
-    /** The ids of the volumes on nodes that could elect a leader that lacks the newest WAL. */
-    public Set<String> staleVoters(String etcd) {
+    /** The ids of the volumes that could elect a leader without the newest WAL, if these run. */
+    public Set<String> staleVoters(String etcd, Predicate<Volume> runs) {
         List<Volume> read = read(etcd);
-        Set<String> stale = new HashSet<>();
+        Set<String> stale = new TreeSet<>();
         for (Volume voter : read) {
             Content own = data(voter);
-            if (isOutdoneBySnapshot(voter) && isQuorum(own, v -> v == voter && EtcdTag.isOn(v))) {
+            Predicate<Volume> votes = runs.and(EtcdTag::isOn);
+            if (isOutdoneBySnapshot(voter) && wouldBeQuorum(own, votes.and(voter::equals))) {
                 stale.add(voter.id());
             }
             for (Volume newer : read) {
-                Predicate<Volume> isBehind =
-                        volume -> EtcdTag.isOn(volume) && data(newer).isNewerThan(data(volume));
+                Predicate<Volume> isBehind = votes.and(v -> data(newer).isNewerThan(data(v)));
                 boolean isComparable = own.isOfSameCluster(data(newer));
-                if (isComparable && isBehind.test(voter) && isQuorum(own, isBehind)) {
-                    read.stream()
-                            .filter(isBehind.and(ledger::isHeldByNode))
-                            .forEach(volume -> stale.add(volume.id()));
+                if (isComparable && isBehind.test(voter) && wouldBeQuorum(own, isBehind)) {
+                    read.stream().filter(isBehind).forEach(volume -> stale.add(volume.id()));
                 }
             }
         }
@@ -338,11 +339,14 @@ public final class Holdings {
 
     /** Whether nodes hold such volumes for most of the members that this data lists. */
     private boolean isQuorum(Content content, Predicate<Volume> which) {
+        return wouldBeQuorum(content, which.and(ledger::isHeldByNode));
+    }
+
+    private boolean wouldBeQuorum(Content content, Predicate<Volume> which) {
         Set<String> ids = new HashSet<>();
         for (Volume volume : read(content.member().orElseThrow().etcd())) {
             boolean isOfCluster = data(volume).isOfSameCluster(content);
-            boolean runs = ledger.isHeldByNode(volume) && !ledger.typedTags().cannotStart(volume);
-            if (isOfCluster && runs && which.test(volume)) {
+            if (isOfCluster && !ledger.typedTags().cannotStart(volume) && which.test(volume)) {
                 ids.add(data(volume).id());
             }
         }

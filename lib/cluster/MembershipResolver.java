@@ -9,39 +9,30 @@ import cluster.Members.Known;
 
 import tags.EtcdTag;
 import tags.Membership;
-import tags.OwnTags;
 import tags.Reader;
 import tags.VolumeName;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Determines the members of one etcd cluster. The evidence is, strongest first: the cluster spec if
- * kops has applied it to the volumes, the volumes attached to control-plane nodes, the newest
- * snapshot, and the unattached volumes.
+ * Determines the members of one etcd cluster: from the cluster spec if kops has applied it, from a
+ * quorum, or from tags that all agree. Otherwise they are unproven, and the operator is asked.
  *
  * <p>kops writes a new member list only to the volumes in its spec, and never deletes a volume
- * (awstasks/ebsvolume.go). A removed member's volume therefore keeps the old list.
+ * (awstasks/ebsvolume.go). A removed member's volume therefore keeps the old list, and a majority
+ * of volumes proves nothing.
  */
 final class MembershipResolver {
     /** A volume whose member list includes its own member. */
     private record ListedVolume(Volume volume, String etcd, String member, List<String> members) {}
-
-    private static final String FROM_SNAPSHOTS = "the other etcd clusters or snapshot tags";
-
-    private static final String FROM_QUORUM = "the data of a quorum";
 
     private final Facts facts;
     private final Clusters clusters;
@@ -108,123 +99,117 @@ final class MembershipResolver {
     }
 
     private Members fromTagsAndData() {
-        List<String> specified = facts.specifiedMembers(etcd);
-        if (listed.isEmpty()) {
-            boolean areAllTooShort = !wellFormed(etcd).isEmpty();
-            Members otherwise =
-                    specified.isEmpty()
-                            ? unresolved(areAllTooShort ? Known.TOO_FEW : Known.UNNAMED, List.of())
-                            : resolved(specified, "the cluster spec");
-            return fromData().orElse(otherwise);
-        }
-        if (!specified.isEmpty() && mayBeLatest(specified, listed)) {
-            return resolved(specified, "the cluster spec");
-        }
-        Optional<Members> read = fromData();
-        if (read.isPresent() && wereOthersRemoved(read.get().names())) {
-            return read.get();
-        }
-        List<ListedVolume> attached = attached();
-        if (attached.isEmpty()) {
-            return fromUnattachedVolumes();
-        }
-        Optional<List<String>> majorityList = majority(attached);
-        if (majorityList.isEmpty()) {
-            return resolveDispute();
-        }
-        Set<List<String>> later = writtenLater(majorityList.get());
-        boolean isQuorum = attached.size() > majorityList.get().size() / 2;
-        if (!isQuorum && !later.isEmpty()) {
-            return undecided(majorityList.get(), later);
-        }
-        return resolved(majorityList.get(), "the attached volumes of " + etcd);
+        return fromSpec()
+                .or(this::fromDataOfQuorum)
+                .or(this::fromRunningQuorum)
+                .orElseGet(this::fromTags);
     }
 
-    /** The attached volumes have different lists. The data may confirm one of them. */
-    private Members resolveDispute() {
-        for (ListedVolume each : listed) {
-            if (holdings.isListedByQuorum(etcd, each.members())) {
-                return resolved(each.members(), FROM_QUORUM);
-            }
-        }
-        return unresolved(Known.DISPUTED, List.of());
+    private Optional<Members> fromSpec() {
+        return Optional.of(facts.specifiedMembers(etcd))
+                .filter(list -> !list.isEmpty() && isApplied(list))
+                .map(list -> proven(list, "the cluster spec"));
     }
 
-    /**
-     * The lists that kops may have written after this one. A node may have attached a removed
-     * member's volume in its zone.
-     */
-    private Set<List<String>> writtenLater(List<String> list) {
+    /** kops writes a list to the volume of each member in it that it finds. */
+    private boolean isApplied(List<String> list) {
         return listed.stream()
+                .filter(each -> list.contains(each.member()))
+                .filter(each -> Reader.KOPS_UPDATE.finds(each.volume, cluster, etcd))
+                .allMatch(each -> each.members().equals(list));
+    }
+
+    /** Another etcd cluster has the same members, unless a restore has brought back an old list. */
+    private Optional<Members> fromRunningQuorum() {
+        List<ListedVolume> others = new ArrayList<>(listedInAllEtcds());
+        others.removeIf(each -> each.etcd().equals(etcd) || !each.volume.snapshot().isEmpty());
+        return listOfQuorum(listed)
+                .map(list -> proven(list, "most volumes of " + etcd))
+                .or(() ->
+                        listOfQuorum(others)
+                                .filter(list -> !listed.isEmpty() && isApplied(list))
+                                .map(list ->
+                                        proven(
+                                                list,
+                                                "the attached volumes of other etcd clusters")));
+    }
+
+    /** A mistyped list of one member is a quorum too, so most attached volumes must agree. */
+    private Optional<List<String>> listOfQuorum(List<ListedVolume> volumes) {
+        List<List<String>> attached = attachedLists(volumes);
+        return attached.stream()
+                .filter(list ->
+                        Collections.frequency(attached, list) * 2
+                                > Math.max(list.size(), attached.size()))
+                .findFirst();
+    }
+
+    private List<List<String>> attachedLists(List<ListedVolume> volumes) {
+        return volumes.stream()
+                .filter(each -> ledger.nodes().holds(each.volume))
                 .map(ListedVolume::members)
-                .filter(its -> list.containsAll(its) && !its.equals(list))
-                .filter(its -> mayBeLatest(its, listed))
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     /**
-     * The member list in the inspected data. Attached volumes take precedence, because a removed
-     * member's volume may have a different list.
+     * etcd-manager removes a member briefly in order to add it again, which leaves an even number.
      */
-    private Optional<Members> fromData() {
-        Set<List<String>> attached = new HashSet<>();
-        Set<List<String>> all = new HashSet<>();
-        for (Volume volume : holdings.withData(etcd)) {
-            Content read = holdings.data(volume);
-            if (!read.members().isEmpty() && !holdings.isRemoved(volume)) {
-                all.add(read.members());
-                if (ledger.isHeldByNode(volume)) {
-                    attached.add(read.members());
-                }
-            }
-        }
-        Set<List<String>> lists = attached.isEmpty() ? all : attached;
-        return lists.size() == 1
-                ? Optional.of(resolved(lists.iterator().next(), "the data on its volumes"))
-                : Optional.empty();
+    private Optional<Members> fromDataOfQuorum() {
+        return holdings.withData(etcd).stream()
+                .map(volume -> holdings.data(volume).members())
+                .filter(list -> list.size() % 2 == 1 && holdings.isListedByQuorum(etcd, list))
+                .filter(list ->
+                        listed.isEmpty()
+                                || listedInAllEtcds().stream()
+                                        .anyMatch(each -> each.members().equals(list)))
+                .findFirst()
+                .map(list -> proven(list, "the data of a quorum"));
     }
 
-    /**
-     * Whether all tags predate a removal of members: they list more than these, and each other
-     * member's data records its own removal. If no such data remains, another etcd cluster must
-     * have the new list.
-     */
-    private boolean wereOthersRemoved(List<String> remaining) {
-        boolean isAnyRemoved = false;
-        for (ListedVolume each : listedInAllEtcds()) {
-            boolean isOtherEtcd = !each.etcd().equals(etcd) && ledger.isHeldByNode(each.volume);
-            isAnyRemoved |= isOtherEtcd && each.members().equals(remaining);
+    /** kops gives all etcd clusters the same members, so their tags must agree too. */
+    private Members fromTags() {
+        if (listed.isEmpty()) {
+            return unresolved(
+                    wellFormed(etcd).isEmpty() ? Known.UNNAMED : Known.TOO_FEW, List.of());
         }
-        for (ListedVolume each : listed) {
-            if (each.volume.isInError()) {
-                continue; // It can no longer be read.
-            }
-            Optional<String> member = facts.memberByData(each.volume).map(Membership::member);
-            if (member.isEmpty() || !each.members().containsAll(remaining)) {
-                return false;
-            }
-            if (!remaining.contains(member.get())) {
-                if (holdings.data(each.volume).members().contains(member.get())) {
-                    return false;
-                }
-                isAnyRemoved = true;
-            }
+        if (Set.copyOf(attachedLists(listed)).size() > 1) {
+            return unresolved(Known.DISPUTED, List.of());
         }
-        // etcd-manager also removes a member briefly in order to re-add it.
-        boolean isWritten = listed.stream().anyMatch(each -> each.members().equals(remaining));
-        boolean isPermanent = isWritten || ledger.nodes().running() == remaining.size();
-        return isAnyRemoved && remaining.size() % 2 == 1 && isPermanent;
+        List<List<String>> lists =
+                listedInAllEtcds().stream()
+                        .filter(each ->
+                                each.etcd().equals(etcd)
+                                        || listed.getFirst().members().contains(each.member()))
+                        .map(ListedVolume::members)
+                        .distinct()
+                        .sorted(
+                                Comparator.comparing(List<String>::size)
+                                        .reversed()
+                                        .thenComparing(List::toString))
+                        .toList();
+        if (lists.size() > 1) {
+            return unresolved(Known.UNDECIDED, lists);
+        }
+        List<String> list = lists.getFirst();
+        List<String> vanished = new ArrayList<>(list);
+        vanished.removeIf(member -> hasAnyVolume(member) || isListedByLaterVolume(member));
+        // They may have been the only members left. kops deletes the nodes of those that it
+        // removes.
+        boolean mayBeAll =
+                !vanished.isEmpty()
+                        && listed.size() > list.size() / 2
+                        && ledger.nodes().running() <= vanished.size();
+        return mayBeAll
+                ? unresolved(Known.UNDECIDED, List.of(list, vanished))
+                : proven(list, "most volumes of " + etcd);
     }
 
     private Members unresolved(Known why, List<List<String>> possible) {
         return new Members(why, named(), "", possible, Optional.empty());
     }
 
-    /** A list that most volumes agree on needs no other evidence. */
-    private Members resolved(List<String> names, String source) {
-        boolean isMajority = majority(listed).filter(names::equals).isPresent();
-        String evidence = isMajority ? "most volumes of " + etcd : source;
-        return new Members(Known.PROVEN, names, evidence, List.of(), Optional.empty());
+    private static Members proven(List<String> names, String source) {
+        return new Members(Known.PROVEN, names, source, List.of(), Optional.empty());
     }
 
     /** The volumes whose list may be that of the members. */
@@ -269,190 +254,12 @@ final class MembershipResolver {
         return etcds.stream().flatMap(each -> listed(each).stream()).toList();
     }
 
-    /** The volumes on running nodes or, if there are none, on stopped nodes. */
-    private List<ListedVolume> attached() {
-        List<ListedVolume> running = new ArrayList<>(listed);
-        running.removeIf(each -> !ledger.isHeldByNode(each.volume));
-        if (!running.isEmpty()) {
-            return running;
-        }
-        List<ListedVolume> waiting = new ArrayList<>(listed);
-        waiting.removeIf(each -> !ledger.nodes().holds(each.volume));
-        return waiting;
-    }
-
-    /** The list that more than half of the volumes name. */
-    private static Optional<List<String>> majority(List<ListedVolume> volumes) {
-        Map<List<String>, Integer> votes = new HashMap<>();
-        for (ListedVolume each : volumes) {
-            int count = votes.merge(each.members(), 1, Integer::sum);
-            if (count * 2 > volumes.size()) {
-                return Optional.of(each.members());
-            }
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * No volume of the etcd cluster is attached. The majority's list may predate a removal of
-     * members.
-     */
-    private Members fromUnattachedVolumes() {
-        Optional<List<String>> named = majority(listed);
-        if (named.isEmpty()) {
-            Set<List<String>> lists = new HashSet<>();
-            listed.forEach(each -> lists.add(each.members()));
-            return latest(lists)
-                    .map(list -> resolved(list, FROM_SNAPSHOTS))
-                    .orElseGet(() -> unresolved(Known.DISPUTED, List.of()));
-        }
-        List<String> majorityList = named.get();
-        List<ListedVolume> everywhere = listedInAllEtcds();
-        List<ListedVolume> onNodes = new ArrayList<>(everywhere);
-        onNodes.removeIf(each -> !ledger.isHeldByNode(each.volume) || isOutdated(each));
-        Optional<List<String>> ofNodes =
-                majority(onNodes).filter(list -> mayBeLatest(list, listed));
-        if (ofNodes.isPresent()) {
-            return resolved(ofNodes.get(), "the attached volumes of other etcd clusters");
-        }
-
-        Set<List<String>> others = new HashSet<>();
-        for (ListedVolume each : everywhere) {
-            if (majorityList.contains(each.member()) && mayBeLatest(each.members(), listed)) {
-                others.add(each.members());
-            }
-        }
-        List<String> vanished = new ArrayList<>(majorityList);
-        vanished.removeIf(member -> hasAnyVolume(member) || isListedByLaterVolume(member));
-        // kops deletes the nodes of the members that it removes.
-        if (!vanished.isEmpty() && ledger.nodes().running() <= vanished.size()) {
-            others.add(vanished);
-        }
-        others.remove(majorityList);
-        Optional<List<String>> last = latest(others);
-        if (last.isPresent()) {
-            return resolved(last.get(), FROM_SNAPSHOTS);
-        }
-        if (countWithVolume(majorityList) <= majorityList.size() / 2) {
-            // Without a quorum of volumes, it does not matter whether the others were removed.
-            others.remove(vanished);
-        }
-        return others.isEmpty() ? resolved(majorityList, "") : undecided(majorityList, others);
-    }
-
-    /**
-     * Whether a restore brought back a list from before members were added. Their volumes are newer
-     * than its snapshot.
-     */
-    private boolean isOutdated(ListedVolume restored) {
-        Optional<Snapshot> origin = facts.originOf(restored.volume);
-        return origin.isPresent() && wasAnyAdded(restored.members(), origin.get());
-    }
-
-    private Members undecided(List<String> majorityList, Set<List<String>> others) {
-        if (holdings.isListedByQuorum(etcd, majorityList)) {
-            return resolved(majorityList, FROM_QUORUM);
-        }
-        List<List<String>> possible = new ArrayList<>(others);
-        possible.add(majorityList);
-        for (Volume volume : holdings.withData(etcd)) {
-            Content read = holdings.data(volume);
-            // The inspected snapshot may predate a removal of members.
-            if (others.contains(read.members()) && ledger.nodes().holds(volume)) {
-                return resolved(read.members(), "the data on an attached volume");
-            }
-        }
-        Comparator<List<String>> longestFirst = Comparator.comparing(list -> -list.size());
-        possible.sort(longestFirst.thenComparing(List::toString));
-        return unresolved(Known.UNDECIDED, possible);
-    }
-
-    private int countWithVolume(List<String> members) {
-        Set<String> remaining = new HashSet<>();
-        listed.forEach(each -> remaining.add(each.member()));
-        remaining.retainAll(members);
-        return remaining.size();
-    }
-
-    /**
-     * Which of these lists kops wrote last: the one that it wrote to the volumes of two etcd
-     * clusters, or that the newest snapshot has.
-     */
-    private Optional<List<String>> latest(Set<List<String>> possible) {
-        List<ListedVolume> everywhere = listedInAllEtcds();
-        List<List<String>> written = new ArrayList<>();
-        for (List<String> list : possible) {
-            Stream<ListedVolume> with = everywhere.stream().filter(v -> v.members().equals(list));
-            long etcds = with.map(ListedVolume::etcd).distinct().count();
-            if (etcds > 1 && mayBeLatest(list, everywhere)) {
-                written.add(list);
-            }
-        }
-        return written.size() == 1 ? Optional.of(written.get(0)) : newestRecord(possible);
-    }
-
-    /**
-     * Whether kops may have written this list last. It would have written it to the volume of each
-     * member in it that it finds.
-     */
-    private boolean mayBeLatest(List<String> list, List<ListedVolume> all) {
-        for (ListedVolume each : all) {
-            boolean isAnother = list.contains(each.member()) && !each.members().equals(list);
-            if (isAnother && Reader.KOPS_UPDATE.finds(each.volume, cluster, each.etcd())) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * The list on the newest snapshot of these members, if kops may have written it last. A member
-     * with a newer volume was added since. A snapshot cannot rule out a removal, because a newer
-     * one may not have been loaded.
-     */
-    private Optional<List<String>> newestRecord(Set<List<String>> possible) {
-        Set<String> members = new HashSet<>();
-        possible.forEach(members::addAll);
-        return records(members).stream()
-                .filter(snapshot -> !recordedList(snapshot).isEmpty())
-                .max(Comparator.comparing(Snapshot::startAt))
-                .filter(newest -> !wasAnyAdded(recordedList(newest), newest))
-                .map(this::recordedList)
-                .filter(recorded -> possible.contains(recorded) && mayBeLatest(recorded, listed));
-    }
-
-    /** Whether a member that the list lacks has a volume that is newer than the snapshot. */
-    private boolean wasAnyAdded(List<String> list, Snapshot snapshot) {
-        return listed.stream()
-                .filter(each -> !list.contains(each.member()))
-                .anyMatch(each -> each.volume.createdAt().isAfter(snapshot.startAt()));
-    }
-
     /** The snapshots of these members whose age is known. */
     private List<Snapshot> records(Set<String> members) {
         List<Snapshot> records = new ArrayList<>(clusters.records(cluster, etcd));
         records.removeIf(SnapshotRecord::hidesItsAge);
         records.removeIf(s -> s.record().member().filter(members::contains).isEmpty());
         return records;
-    }
-
-    /**
-     * The members at the time of the snapshot; empty if unknown. Other tools copy the volume's
-     * list, which adds nothing while that volume exists. Earlier releases recorded the majority's
-     * list, even from leftover volumes. The recorded and the copied list must therefore agree.
-     */
-    private List<String> recordedList(Snapshot snapshot) {
-        SnapshotRecord record = snapshot.record();
-        List<String> recorded = record.members().orElse(List.of());
-        String copied = snapshot.tags().getOrDefault(EtcdTag.key(etcd), "");
-        Optional<EtcdTag> tag = EtcdTag.parse(etcd, copied);
-        if (tag.isPresent() && !tag.get().members().equals(recorded)) {
-            return List.of();
-        }
-        boolean isCopy = !snapshot.tags().containsKey(OwnTags.MEMBERS);
-        return isCopy && countWithVolume(record.member().stream().toList()) > 0
-                ? List.of()
-                : recorded;
     }
 
     /** Whether the member has a volume in any etcd cluster. */

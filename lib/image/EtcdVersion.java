@@ -32,11 +32,6 @@ public record EtcdVersion(String text) {
         return !minor().isEmpty() && (distance == 0 || distance == 1);
     }
 
-    /** False if either is unknown. */
-    public boolean isOfEarlierMinorThan(EtcdVersion other) {
-        return !other.minor().isEmpty() && number() < other.number();
-    }
-
     private int number() {
         Matcher parts = FORM.matcher(text);
         return parts.matches() && parts.group(1).equals("3")

@@ -47,7 +47,7 @@ public final class Inspection {
     private Console console;
     private Report report;
     private boolean goesOn;
-    private boolean isRefused;
+    
     private Optional<AwsFailure> endedBy = Optional.empty();
 
     public boolean isAsked() {
@@ -77,20 +77,6 @@ public final class Inspection {
         report = to;
         goesOn = mayFail;
         report.with(this::fill);
-    }
-
-    /**
-     * What the data of a set showed, if it was read. Once a set has proved useless or was refused, the next one is read before it is
-     * named: else two such sets would each send to the other.
-     */
-    public SetProof known(SnapshotSet set) {
-        boolean isAnyRefuted = sets.keySet().stream().anyMatch(each -> shown(each).refutes(each));
-        return isAnyRefuted || isRefused ? proof(set) : shown(set);
-    }
-
-    /** The set that was named cannot be restored. */
-    public void refused() {
-        isRefused = true;
     }
 
     private SetProof shown(SnapshotSet set) {

@@ -33,33 +33,24 @@ record ProblemRows(EtcdReport report, boolean isVerbose, boolean isShort) {
     List<Rows> except(Predicate<Problem> isShownElsewhere) {
         List<Problem> problems = new ArrayList<>(selection().problems());
         problems.removeIf(isShownElsewhere);
-        return block(selection().findings(problems), any -> false, problems);
+        return block(selection().findings(problems), problems);
     }
 
-    /** The essential findings, and one finding each for this many other codes. */
-    List<Rows> shortened(int otherCodes) {
-        return block(selection().mostUrgent(otherCodes), any -> false, selection().problems());
-    }
-
-    /** Only the essential findings. Those about the data of volumes lack their remedy. */
-    List<Rows> shortest() {
-        ProblemSelection selection = selection();
-        return block(selection.mostUrgent(0), selection::isOfVolumeData, selection.problems());
+    /** For a screen whose answer is no. */
+    List<Rows> shortened() {
+        return block(selection().mostUrgent(), selection().problems());
     }
 
     private ProblemSelection selection() {
         return new ProblemSelection(report, isVerbose, isShort);
     }
 
-    private List<Rows> block(
-            List<Finding> findings, Predicate<Finding> isBrief, List<Problem> problems) {
+    private List<Rows> block(List<Finding> findings, List<Problem> problems) {
         List<Row> rows = new ArrayList<>();
-        findings.forEach(finding -> rows.add(row(finding, isBrief.test(finding))));
+        findings.forEach(finding -> rows.add(row(finding)));
         List<Problem> others = new ArrayList<>(problems);
-        findings.stream()
-                .filter(isBrief.negate())
-                .map(Finding::problems)
-                .forEach(others::removeAll);
+        findings.stream().map(Finding::problems).forEach(others::removeAll);
+
         if (!others.isEmpty()) {
             List<String> codes = others.stream().map(Problem::code).distinct().toList();
             rows.add(Row.prose("More with --verbose: " + String.join(", ", codes)));
@@ -68,13 +59,13 @@ record ProblemRows(EtcdReport report, boolean isVerbose, boolean isShort) {
         return rows.isEmpty() ? List.of() : List.of(new Rows(title, rows));
     }
 
-    private Row row(Finding finding, boolean isBrief) {
+    private Row row(Finding finding) {
         Problem said = finding.common();
         String prefix = said.resource() + ": ";
         boolean isRepeated = said.summary().startsWith(prefix); // The head names it.
         String fault = said.summary().substring(isRepeated ? prefix.length() : 0);
         List<Row> below = new ArrayList<>(List.of(Row.prose(fault)));
-        if (!isBrief && showsHint(said)) {
+        if (showsHint(said)) {
             HintRows.of(said.hint()).forEach(row -> below.add(disarmed(row, report.undo())));
         }
         String severity = said.severity().name().toLowerCase(Locale.ROOT);
@@ -83,7 +74,7 @@ record ProblemRows(EtcdReport report, boolean isVerbose, boolean isShort) {
             return head.and(said.resource()).with(below);
         }
         String ofCluster = report.clusters().size() > 1 ? " of " + said.resource() : "";
-        return head.and(subjects(finding.problems(), isBrief) + ofCluster).with(below);
+        return head.and(subjects(finding.problems()) + ofCluster).with(below);
     }
 
     private boolean showsHint(Problem problem) {
@@ -110,7 +101,7 @@ record ProblemRows(EtcdReport report, boolean isVerbose, boolean isShort) {
     }
 
     /** Each member once, with its volumes. */
-    private String subjects(List<Problem> all, boolean isBrief) {
+    private String subjects(List<Problem> all) {
         Map<String, Set<String>> volumes = new LinkedHashMap<>();
         for (Problem problem : all) {
             String member = Finding.memberOf(problem);
@@ -118,8 +109,8 @@ record ProblemRows(EtcdReport report, boolean isVerbose, boolean isShort) {
             ids.addAll(List.of(problem.resource().split(", ")));
             ids.removeIf(id -> id.equals(member) || problem.summary().contains(id));
         }
-        int mostIds = isBrief && !volumes.containsKey("") ? 0 : MOST_IDS;
-        if (!isVerbose && volumes.values().stream().mapToInt(Set::size).sum() > mostIds) {
+
+        if (!isVerbose && volumes.values().stream().mapToInt(Set::size).sum() > MOST_IDS) {
             return String.join(", ", volumes.keySet());
         }
         List<String> subjects = new ArrayList<>();

@@ -5,6 +5,7 @@ import report.Problem;
 
 import tags.ProblemCode;
 import tags.Reason;
+import tags.ReportCode;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,12 +15,17 @@ import java.util.Set;
 
 /** Chooses the problems that a screen shows, and their order if it is too short for all. */
 record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
+    private static final int FEW = 3;
+
     /** Each of these needs its own remedy, or etcd-manager discards the data at its start. */
     private static final ProblemCode[] OF_EACH_STORE = {
         ProblemCode.MARKER_MISSING, ProblemCode.MARKER_EMPTY, ProblemCode.COMMAND_WAITING
     };
 
-    /** These say which data a volume has. The recovery steps deal with them. */
+    /** As notes, the plan has shown these. start_quorum checks the backup store itself. */
+    private static final ReportCode[] OF_PLAN = {ProblemCode.BACKUP_STORE, Reason.Code.RETIRED};
+
+    /** These say which data a volume has. The next step deals with them. */
     private static final Reason.Code[] OF_VOLUME_DATA = {
         Reason.Code.BEHIND_QUORUM,
         Reason.Code.BLANK_SUSPECT,
@@ -105,7 +111,9 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
             return report.outcome() == Outcome.REFUSED;
         }
         boolean isOfManyClusters = report.clusters().size() > 1;
-        boolean isGeneral = isOfManyClusters || isShort && problem.resource().isEmpty();
+        boolean isOfPlan = report.outcome() == Outcome.DONE && problem.is(OF_PLAN);
+        boolean isGeneral =
+                isOfManyClusters || isShort && (isOfPlan || problem.resource().isEmpty());
         return isGeneral && problem.severity() == Problem.Severity.NOTE;
     }
 
@@ -115,25 +123,17 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
                 problems.stream().filter(each -> isVerbose || !isMinor(each)).toList());
     }
 
-    /** The essential findings, and one finding each for this many other codes. */
-    List<Finding> mostUrgent(int otherCodes) {
+    /** All findings if they are few. Otherwise one for each code that is essential. */
+    List<Finding> mostUrgent() {
         List<Finding> findings = new ArrayList<>(findings(problems()));
-        Comparator<Finding> byUrgency = Comparator.comparing(this::urgency);
-        findings.sort(byUrgency.thenComparing(finding -> finding.first().severity()));
-        Set<String> codes = new HashSet<>();
-        List<Finding> shown = new ArrayList<>();
-        int room = otherCodes;
-        for (Finding finding : findings) {
-            Problem first = finding.first();
-            boolean isNew = codes.add(first.code()) || first.is(OF_EACH_STORE);
-            if (isNew && urgency(finding) != Urgency.OTHER) {
-                shown.add(finding);
-            } else if (isNew && room > 0) {
-                shown.add(finding);
-                room--;
-            }
+        if (findings.size() <= FEW) {
+            return findings;
         }
-        return shown;
+        findings.sort(Comparator.comparing(this::urgency));
+        Set<String> codes = new HashSet<>();
+        findings.removeIf(it -> urgency(it) == Urgency.OTHER);
+        findings.removeIf(it -> !codes.add(it.first().code()) && !it.first().is(OF_EACH_STORE));
+        return findings;
     }
 
     private Urgency urgency(Finding finding) {
@@ -147,9 +147,5 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
             return Urgency.DATA;
         }
         return isCause ? Urgency.FIRST_ERROR : Urgency.OTHER;
-    }
-
-    boolean isOfVolumeData(Finding finding) {
-        return urgency(finding) == Urgency.DATA && finding.first().is(OF_VOLUME_DATA);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The recovery steps and recovery points: the fields {@code way} and {@code recovery}. */
+/** The next steps and recovery points: the fields {@code way} and {@code recovery}. */
 public final class RecoverySection {
     private final Set<WayStep> steps = new LinkedHashSet<>();
     private final List<RecoveryPoint> points = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class RecoverySection {
 
     private final Map<String, String> lossByOtherCopies = new HashMap<>();
     private final List<String> recoverCommands = new ArrayList<>();
-    private final List<String> rechecks = new ArrayList<>();
+
     private Map<String, Boolean> isBackupAhead = Map.of();
     private String followUp = "";
 
@@ -53,11 +53,6 @@ public final class RecoverySection {
         public WayStep(String line, String does, Duration takes) {
             this(line, does, takes, List.of(), List.of());
         }
-
-        String takesInWords() {
-            long seconds = takes.toSeconds();
-            return seconds < 60 ? seconds + " s" : Math.round(seconds / 60.0) + " min";
-        }
     }
 
     RecoverySection() {}
@@ -71,12 +66,10 @@ public final class RecoverySection {
         return List.copyOf(pointsAfterStop);
     }
 
-    /** Adds all steps to a healthy cluster, the next one first. */
-    public synchronized void addSteps(List<WayStep> more) {
-        for (WayStep step : more) {
-            String line = Report.pastable(step.line());
-            steps.add(new WayStep(line, step.does, step.takes, step.recovery, step.volumes));
-        }
+    /** Adds the next step of a cluster. */
+    public synchronized void addStep(WayStep step) {
+        String line = Report.pastable(step.line());
+        steps.add(new WayStep(line, step.does, step.takes, step.recovery, step.volumes));
     }
 
     /** Empty if the cluster is healthy, or the command plans no steps. */
@@ -128,8 +121,8 @@ public final class RecoverySection {
     }
 
     /**
-     * Adds the command that carries out a cluster's recovery steps. It is for people, and is not
-     * part of the JSON.
+     * Adds the command that recovers a cluster without a runbook. It is for people, and is not part
+     * of the JSON.
      */
     public synchronized void recommend(String recover) {
         recoverCommands.add(recover);
@@ -137,15 +130,6 @@ public final class RecoverySection {
 
     synchronized List<String> recoverCommands() {
         return List.copyOf(recoverCommands);
-    }
-
-    /** Adds the verify command to re-run after each recovery step of a cluster. */
-    public synchronized void recheck(String line) {
-        rechecks.add(line);
-    }
-
-    synchronized List<String> rechecks() {
-        return List.copyOf(rechecks);
     }
 
     /** Sets a sentence about what to do after the last step. */

@@ -78,13 +78,11 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
     }
 
     /**
-     * The same as comments on a recovery step, which names the snapshots itself. The steps must fit
-     * one screen, so the S3 backup is left to the plan unless it is newer.
+     * The same as comments on the next step. The S3 backup is left to the plan unless it is newer.
      */
-    List<Row> comments(boolean isVerbose, boolean namesEtcd) {
-        String of = namesEtcd ? " of " + point.etcd() : "";
+    List<Row> comments(boolean isVerbose) {
         List<Row> rows = new ArrayList<>();
-        rows.add(Row.comment("Recovery point" + of + ": " + recoveryPoint()));
+        rows.add(Row.comment("Recovery point: " + recoveryPoint()));
         rows.add(Row.comment("Data loss: " + dataLoss()));
         if (isVerbose || backup() == Backup.NEWER) {
             rows.add(Row.comment("S3 backup: " + s3Backup()));
@@ -257,7 +255,7 @@ record RecoveryView(EtcdReport report, RecoveryPoint point) {
         return TimeText.withAge(at, report.endedAt());
     }
 
-    /** The recovery points of the report's own restore, or else those of its recovery steps. */
+    /** The recovery points of the report's own restore, or else those of its next steps. */
     private static List<RecoveryPoint> worstFirst(EtcdReport report) {
         List<RecoveryPoint> points = new ArrayList<>(report.recovery().points());
         if (points.isEmpty()) {

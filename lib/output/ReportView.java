@@ -14,7 +14,6 @@ import output.ChangeSection.Change;
 import report.Outcome;
 import report.Problem;
 import report.Row;
-import report.RowText;
 import report.Rows;
 import report.Tone;
 
@@ -50,16 +49,10 @@ public record ReportView(EtcdReport report, boolean isVerbose) {
     private static final Set<SnapshotSet.Verdict> SOUND =
             EnumSet.of(SnapshotSet.Verdict.RESTORABLE, SnapshotSet.Verdict.PENDING);
 
-    /** The size of a report whose answer is no, without --verbose. */
-    private static final int MOST_LINES = 50;
-
-    private static final int COLUMNS = 80;
-
-    /** The account on stderr, and the verdict. */
-    private static final int HEAD_LINES = 2;
-
-    /** Error and Try on stderr. */
-    private static final int ERROR_LINES = 7;
+    /**
+     * A check that fails lists this many volumes without --verbose, and more only by their count.
+     */
+    private static final int MOST_VOLUMES = 12;
 
     /** How many clusters are named in one line. */
     private static final int MOST_NAMES = 5;
@@ -130,12 +123,7 @@ public record ReportView(EtcdReport report, boolean isVerbose) {
 
     /** The recovery point of a restore, which comes before everything else. */
     public List<Rows> first() {
-        List<Rows> points = RecoveryView.ofPlan(report);
-        if (isVerbose || report.recovery().pointsAfterStop().isEmpty()) {
-            return points;
-        }
-        // A refusal must fit one screen, on which its remedy matters more.
-        return fits(points, found(false, details().shortest())) ? points : List.of();
+        return RecoveryView.ofPlan(report);
     }
 
     /** What to do now, and how to undo what was done. */
@@ -147,44 +135,23 @@ public record ReportView(EtcdReport report, boolean isVerbose) {
         return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
-    /** What was found and done. */
-    public List<Rows> found() {
-        List<Rows> all = found(true, problems());
-        boolean isNo = report.outcome().exitCode() == Outcome.REFUSED.exitCode();
-        boolean showsEverything = isVerbose || !isNo;
-        return showsEverything || fits(all) ? all : shortened();
-    }
-
     /**
-     * Shows one finding of each code, and then ever fewer codes. The volumes are the answer of a
-     * check, but only the background of a refusal, which therefore gives them up first.
+     * What was found and done. The volumes are the answer of a check, but only the background of a
+     * refusal.
      */
-    private List<Rows> shortened() {
-        boolean isCheck = report.outcome() != Outcome.REFUSED;
-        int codes = (int) report.problems().stream().map(Problem::code).distinct().count();
-        List<List<Rows>> forms = new ArrayList<>();
-        for (int most = codes; most >= (isCheck ? 0 : codes); most--) {
-            forms.add(found(true, details().shortened(most)));
+    public List<Rows> found() {
+        if (isVerbose || report.outcome().exitCode() != Outcome.REFUSED.exitCode()) {
+            boolean isRestored = isShort() && report.outcome() == Outcome.DONE;
+            return found(!isRestored, problems());
         }
-        for (int most = codes; most >= 0; most--) {
-            forms.add(found(false, details().shortened(most)));
-        }
-        return forms.stream()
-                .filter(this::fits)
-                .findFirst()
-                .orElseGet(() -> found(false, details().shortest()));
-    }
-
-    private boolean fits(List<Rows> found) {
-        return fits(first(), found);
-    }
-
-    private boolean fits(List<Rows> first, List<Rows> found) {
-        List<Rows> screen = new ArrayList<>(first);
-        screen.addAll(found);
-        screen.addAll(next());
-        int above = report.outcome() == Outcome.REFUSED ? HEAD_LINES + ERROR_LINES : HEAD_LINES;
-        return above + RowText.height(screen, COLUMNS) <= MOST_LINES;
+        int volumes =
+                report.status().all().stream()
+                        .filter(etcd -> etcd.verdict() != Verdict.HEALTHY)
+                        .mapToInt(etcd -> etcd.claims().size())
+                        .sum();
+        return found(
+                report.outcome() != Outcome.REFUSED && volumes <= MOST_VOLUMES,
+                details().shortened());
     }
 
     private List<Rows> found(boolean showsVolumes, List<Rows> problems) {

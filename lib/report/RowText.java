@@ -1,7 +1,6 @@
 package report;
 
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -33,13 +32,6 @@ public final class RowText {
         this.out = out;
         this.colour = colour;
         this.width = width;
-    }
-
-    /** How many lines the blocks take on a terminal, which also wraps long commands. */
-    public static int height(List<Rows> blocks, int width) {
-        StringWriter text = new StringWriter();
-        blocks.forEach(new RowText(new PrintWriter(text), false, width)::print);
-        return text.toString().lines().mapToInt(line -> 1 + (line.length() - 1) / width).sum();
     }
 
     /** The first line of a screen, without a blank line above it. */

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * <p>Versions before {@code --discard-survivors} always discarded survivors, and did not record
  * that. If a restore's tags do not show it, it is inferred from the volumes.
  */
-record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
+public record InterruptedDiscard(Ledger ledger, EtcdCluster status) {
     private static final Duration NODE_START_TIME = Duration.ofMinutes(1);
 
     /** The name of the interrupted restore, if there is one. */

@@ -3,6 +3,7 @@ package restore;
 import cluster.Facts;
 import cluster.Plan;
 import cluster.PlannedChange;
+import cluster.QuorumJudgement;
 
 import report.Problem;
 
@@ -51,6 +52,12 @@ public record Proposal(
 
     public Proposal withRefusals(List<Problem> others) {
         return new Proposal(kind, facts, cluster, plan, others, words, restore);
+    }
+
+    /** Refuses a change after which the nodes could start a quorum that lacks the newest writes. */
+    Proposal withoutStaleVoters(QuorumJudgement before) {
+        List<Problem> stale = StaleVoters.addedBy(this, before);
+        return stale.isEmpty() ? this : withRefusals(stale);
     }
 
     /** A copy in which the refusals with this code have another hint. */

@@ -37,8 +37,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Computes what {@code restore-volume} and {@code fix-tags} would do, without calling AWS. The
- * planner and the commands both use this class, so a suggested step is not refused later.
+ * Computes what {@code restore-volume} and {@code fix-tags} would do, without calling AWS. A
+ * command is named as the next step only if this class accepts it.
  */
 public final class Proposals {
     /**
@@ -71,7 +71,7 @@ public final class Proposals {
     private final List<SnapshotSet> sets;
     private final Options options;
 
-    /** Cached by the selected etcd clusters, because the planner tries many snapshot sets. */
+    /** Cached by the selected etcd clusters, because one proposal asks several times. */
     private final Map<Set<String>, RestoreChoice> choices = new HashMap<>();
 
     /**
@@ -125,9 +125,12 @@ public final class Proposals {
         if (pending.isPresent()) {
             return refused(Kind.RESTORE, pending.get().refusal(), restoreCommand(etcds));
         }
-        Optional<String> rival = laterCopyThan(set, first);
-        if (rival.isPresent()) {
-            return refused(Kind.RESTORE, twoHistories(set, rival.get()), restoreCommand(etcds));
+        Optional<Problem> doubt =
+                laterCopyThan(set, first)
+                        .map(rival -> twoHistories(set, rival))
+                        .or(() -> choice.doubtAbout(set, first));
+        if (doubt.isPresent()) {
+            return refused(Kind.RESTORE, doubt.get(), restoreCommand(etcds));
         }
         if (first.containsAll(choice.lost())) {
             return ofSet(choice, set, etcds, stage, List.of("--set", set));
@@ -143,7 +146,7 @@ public final class Proposals {
     /**
      * The latest set of {@link LeftBehind} copies, if no survivor shows which history is wanted.
      */
-    public Optional<String> laterCopyThan(String set, Set<String> etcds) {
+    private Optional<String> laterCopyThan(String set, Set<String> etcds) {
         Instant taken =
                 Times.latest(facts.snapshotsOfSet(set), Snapshot::startAt).orElse(Instant.MIN);
         List<String> withoutSurvivor =
@@ -193,13 +196,6 @@ public final class Proposals {
     private Optional<String> newestRestorable(List<SnapshotSet> among, String etcd, Options with) {
         RestoreChoice choice = new RestoreChoice(judgement, among, Set.of(etcd), with);
         return choice.newestRestorable().keySet().stream().findFirst();
-    }
-
-    /**
-     * The names of all snapshot sets, in the order in which to try them for these etcd clusters.
-     */
-    public List<String> setsByPreference(Set<String> etcds) {
-        return choice(etcds).byPreference(etcds).stream().map(SnapshotSet::set).distinct().toList();
     }
 
     private Problem noCommonSet(Set<String> first, String set) {
@@ -252,11 +248,6 @@ public final class Proposals {
                 .map(restore -> proposal(Kind.CREATE_EMPTY, restore, words))
                 .orElseGet(
                         () -> refused(Kind.CREATE_EMPTY, choice.whyNoEmptyVolume(member), words));
-    }
-
-    /** Includes the etcd clusters that are known only from their snapshots. */
-    List<EtcdCluster> statuses(Set<String> etcds) {
-        return choice(etcds).statuses();
     }
 
     /** {@link #ofNothing(Set, String)} for one etcd cluster. */
@@ -339,8 +330,16 @@ public final class Proposals {
 
     private Proposal proposal(Kind kind, Restore restore, List<String> words) {
         List<Problem> refusals = restore.refusals(facts.troubles());
-        return new Proposal(
-                kind, facts, cluster, restore.plan(), refusals, words, Optional.of(restore));
+        Proposal proposal =
+                new Proposal(
+                        kind,
+                        facts,
+                        cluster,
+                        restore.plan(),
+                        refusals,
+                        words,
+                        Optional.of(restore));
+        return options.overrides().isEmpty() ? proposal.withoutStaleVoters(judgement) : proposal;
     }
 
     private Proposal refused(Kind kind, Problem refusal, List<String> words) {

@@ -4,10 +4,8 @@ import account.Snapshot;
 import account.SnapshotRecord;
 import account.Trace;
 
-import cluster.CommandWords;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
-import cluster.Facts;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
 import cluster.Times;
@@ -48,6 +46,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Chooses which members of each etcd cluster are restored from which snapshots, newest first. */
@@ -99,22 +98,41 @@ final class RestoreChoice {
     Map<String, Set<String>> newestRestorable() {
         Map<String, Set<String>> newest = new LinkedHashMap<>();
         for (String etcd : lost()) {
-            for (SnapshotSet set : byPreference(Set.of(etcd))) {
-                if (set.etcd().equals(etcd) && restoresQuorum(set)) {
-                    newest.computeIfAbsent(set.set(), name -> new LinkedHashSet<>()).add(etcd);
-                    break;
-                }
-            }
+            firstRestorable(etcd, set -> fitsSurvivors(set) || hasLastDataOfVolume(set))
+                    .filter(this::fitsSurvivors)
+                    .or(() -> firstRestorable(etcd, any -> true))
+                    .ifPresent(set ->
+                            newest.computeIfAbsent(set.set(), name -> new LinkedHashSet<>())
+                                    .add(etcd));
         }
         return newest;
     }
 
+    private Optional<SnapshotSet> firstRestorable(String etcd, Predicate<SnapshotSet> condition) {
+        return byPreference(Set.of(etcd)).stream()
+                .filter(set ->
+                        set.etcd().equals(etcd) && restoresQuorum(set) && condition.test(set))
+                .findFirst();
+    }
+
+    /**
+     * After a restore by hand, the newest set only repeats the unclear volumes, and the one that
+     * they came from explains them.
+     */
+    private boolean fitsSurvivors(SnapshotSet set) {
+        return survivors(set, options.inspections().apply(set)).unclear().isEmpty();
+    }
+
+    /** Such a set is never passed over for an older one. */
+    private boolean hasLastDataOfVolume(SnapshotSet set) {
+        return set.parts().stream().anyMatch(part -> ledger.facts().isGone(part.sourceVolume()));
+    }
+
     /**
      * Newest first. A set that would only undo a rollback of one of these etcd clusters follows the
-     * set whose data it has. Copies of our sets come last if their age is unknown, and so do
-     * snapshots of blank volumes.
+     * set whose data it has. Copies of our sets come last if their age is unknown.
      */
-    List<SnapshotSet> byPreference(Set<String> etcds) {
+    private List<SnapshotSet> byPreference(Set<String> etcds) {
         Map<String, Instant> times = new HashMap<>();
         BinaryOperator<Instant> later = BinaryOperator.maxBy(Comparator.naturalOrder());
         for (SnapshotSet set : sets) {
@@ -135,30 +153,9 @@ final class RestoreChoice {
                 times.put(set.set(), time.minusNanos(1));
             }
         }
-        etcds.forEach(etcd -> latestBlank(etcd).forEach(set -> times.put(set.set(), Instant.MIN)));
+
         Comparator<SnapshotSet> byData = Comparator.comparing(set -> times.get(set.set()));
         return sets.stream().sorted(byData.reversed()).toList();
-    }
-
-    /** The sets since the last one with data. Older ones are not inspected. */
-    private List<SnapshotSet> latestBlank(String etcd) {
-        return sets.stream()
-                .filter(set -> set.etcd().equals(etcd))
-                .filter(set -> usable(set, SetProof.UNREAD).size() >= set.quorum())
-                .takeWhile(this::looksBlank)
-                .toList();
-    }
-
-    /** Without S3 backups, nothing shows that a quorum has failed to start on the new volumes. */
-    private boolean looksBlank(SnapshotSet set) {
-        Facts facts = ledger.facts();
-        boolean haveBackupsStopped =
-                facts.served().containsKey(set.etcd()) && set.beforeReplacement(facts).isPresent();
-        return (set.isTaggedEmpty(facts) || haveBackupsStopped) && !isReadIntact(set);
-    }
-
-    private boolean isReadIntact(SnapshotSet set) {
-        return options.inspections().apply(set).newestFirst().size() >= set.quorum();
     }
 
     /**
@@ -191,10 +188,6 @@ final class RestoreChoice {
         return members >= request.quorum();
     }
 
-    List<EtcdCluster> statuses() {
-        return statuses;
-    }
-
     List<String> lost() {
         List<String> lost = new ArrayList<>();
         for (EtcdCluster etcd : statuses) {
@@ -217,7 +210,6 @@ final class RestoreChoice {
                     cluster,
                     ProblemCode.NO_RESTORABLE_SET.sentence());
         }
-        boolean isAtRisk = statuses.stream().anyMatch(e -> e.verdict() == Verdict.AT_RISK);
         return Problem.error(
                 ProblemCode.NOTHING_LOST,
                 cluster,
@@ -225,9 +217,13 @@ final class RestoreChoice {
                         .formatted(
                                 selected.isEmpty() ? "etcd cluster" : "selected etcd cluster",
                                 cluster),
-                isAtRisk
-                        ? "correct the tags before a node restarts: fix-tags"
-                        : RestoreGuards.goingBackTo("NAME"));
+                insteadOfRestoring("NAME"));
+    }
+
+    private String insteadOfRestoring(String set) {
+        return statuses.stream().allMatch(etcd -> etcd.verdict() == Verdict.HEALTHY)
+                ? RestoreGuards.goingBackTo(set)
+                : "no snapshot set is needed. verify-quorum-volumes names the next step";
     }
 
     /**
@@ -243,46 +239,49 @@ final class RestoreChoice {
                         new UnrestoredWrites(ledger, statusOf(set.etcd()), set)
                                 .warnings(duplicates(set)));
                 lossWarnings.addAll(unreadOfFailedVolumes(set));
-                mayBeBlank(set).or(() -> skippedAsBlank(set)).ifPresent(lossWarnings::add);
+                if (mayBeBlank(set)) {
+                    lossWarnings.add(
+                            Problem.warning(
+                                    Code.BLANK_SUSPECT,
+                                    name,
+                                    blank(set),
+                                    "Add --inspect to read it."));
+                }
             }
         }
         return lossWarnings;
     }
 
-    private Optional<Problem> mayBeBlank(SnapshotSet set) {
-        Optional<Snapshot> earlier = set.beforeReplacement(ledger.facts());
-        if (!set.isTaggedEmpty(ledger.facts()) && earlier.isEmpty() || isReadIntact(set)) {
-            return Optional.empty();
-        }
-        String other =
-                earlier.map(last -> last.record().set().orElse(last.id()))
-                        .map(name ->
-                                "the snapshots of the earlier volumes: --set "
-                                        + CommandWords.quoted(name))
-                        .orElse("an older snapshot set");
-        return Optional.of(
-                Problem.warning(
-                        Code.BLANK_SUSPECT,
-                        set.set(),
-                        "These snapshots of "
-                                + set.etcd()
-                                + " may have no data, because their volumes were new.",
-                        "Add --inspect to read them, or restore " + other));
+    private boolean mayBeBlank(SnapshotSet set) {
+        return set.mayBeBlank(ledger.facts()) && !options.inspections().apply(set).isRead();
     }
 
-    private Optional<Problem> skippedAsBlank(SnapshotSet used) {
-        return latestBlank(used.etcd()).stream()
-                .findFirst()
-                .map(set ->
-                        Problem.warning(
-                                ProblemCode.NEWEST_SET,
-                                set.set(),
-                                "This later snapshot set of "
-                                        + set.etcd()
-                                        + " may have no data, because its volumes were new.",
-                                "If etcd has run on them, add --set "
-                                        + CommandWords.quoted(set.set())
-                                        + " --inspect"));
+    private static String blank(SnapshotSet set) {
+        return "Snapshot set %s may have no data of %s, because its volumes were new."
+                .formatted(set.set(), set.etcd());
+    }
+
+    /** Asks which set is meant if this one may be blank, and an earlier one has data. */
+    Optional<Problem> doubtAbout(String name, Set<String> etcds) {
+        for (SnapshotSet set : sets) {
+            if (set.set().equals(name) && etcds.contains(set.etcd()) && mayBeBlank(set)) {
+                return sets.stream()
+                        .filter(it ->
+                                it.etcd().equals(set.etcd())
+                                        && !mayBeBlank(it)
+                                        && restoresQuorum(it))
+                        .findFirst()
+                        .map(earlier ->
+                                blank(set) + " The last one before them is " + earlier.set() + ".")
+                        .map(why ->
+                                Problem.error(
+                                        ProblemCode.SET_NOT_NAMED,
+                                        cluster,
+                                        why,
+                                        "Choose one with --set. With --inspect, and the permission to read snapshots, the data decides."));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Only the operator knows when a volume that they have named has failed. */
@@ -326,7 +325,7 @@ final class RestoreChoice {
                     ProblemCode.NOTHING_LOST,
                     set,
                     "no etcd cluster in the snapshot set has lost quorum",
-                    RestoreGuards.goingBackTo(set));
+                    insteadOfRestoring(set));
         }
         String newest = String.join(", ", names.stream().limit(5).toList());
         return Problem.error(

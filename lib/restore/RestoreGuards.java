@@ -192,15 +192,18 @@ final class RestoreGuards {
                         + export().orElse("run recover, which needs only one copy"));
     }
 
-    /** Whether a removed member's volume could be mistaken for a current member's. */
+    /** Whether the snapshots or the survivors may be those of removed members. */
     private boolean isMembershipUnclear() {
         EtcdCluster status = plan.status();
-        if (status.agreed() || request.discardsSurvivors()) {
-            return false;
-        }
-        return !status.membersPossible().isEmpty()
-                || !request.members().containsAll(request.survivors().members())
-                || status.claims().stream().anyMatch(this::listsFewer);
+        boolean areSurvivorsUnclear =
+                !status.membersPossible().isEmpty()
+                        || !request.members().containsAll(request.survivors().members());
+        return !status.agreed()
+                && (areSnapshotsUnclear() || areSurvivorsUnclear && !request.discardsSurvivors());
+    }
+
+    private boolean areSnapshotsUnclear() {
+        return plan.status().claims().stream().anyMatch(this::listsFewer);
     }
 
     /** kops writes a shorter list to the volumes of the members that it keeps. */
@@ -224,8 +227,10 @@ final class RestoreGuards {
                 "the remaining volumes may belong to removed members",
                 "check the members in the cluster spec: kops get cluster "
                         + CommandWords.quoted(request.cluster())
-                        + " -o yaml. Add --state-store to use that list. To discard the surviving"
-                        + " data, add --discard-survivors");
+                        + " -o yaml. Add --state-store to use that list"
+                        + (areSnapshotsUnclear()
+                                ? ""
+                                : ". To discard the surviving data, add --discard-survivors"));
     }
 
     /**

@@ -110,34 +110,27 @@ final class RestorePlan {
                         .allMatch(copy -> volume.createdAt().isBefore(copy.createdAt()));
     }
 
-    /** The survivors to discard, if the quorum was restored alongside them before this run. */
+    /**
+     * The survivors whose writes a discard would keep. Either a quorum of copies may have them by
+     * now, or they came after copies that no discard has made, and would not be retired.
+     */
     List<Volume> survivorsBesideQuorum() {
-        boolean isRestored = request.restoresQuorum() && discoverable().size() == created.size();
-        List<Volume> survivors = new ArrayList<>();
-        for (Claim claim : status.claimsNotRetired()) {
-            Volume volume = claim.volume();
-            boolean isOld = oldVolumes.stream().anyMatch(old -> old.volume.equals(volume));
-            boolean hasShared =
-                    isRestored && isDiscardedSurvivor(volume) && !hasWrongDataOrNeverRan(claim);
-            if (isOld ? hasShared : wouldEscapeDiscard(volume)) {
-                survivors.add(volume);
-            }
-        }
-        return survivors;
-    }
-
-    /** A volume that came after a finished discard has its data, and is no survivor. */
-    private boolean wouldEscapeDiscard(Volume volume) {
         List<Volume> copies =
                 request.sources().stream()
                         .flatMap(source -> createdFor(source).stream())
                         .filter(this::isDiscoverable)
                         .toList();
-        return request.discardsSurvivors()
-                && request.survivors().withWrites().contains(volume.id())
-                && isDiscoverable(volume)
-                && !copies.contains(volume)
-                && !copies.stream().map(Trace::of).allMatch(this::isOfDiscard);
+        boolean isRestored = request.restoresQuorum() && discoverable().size() == created.size();
+        boolean areOfDiscard = copies.stream().map(Trace::of).allMatch(this::isOfDiscard);
+        List<Volume> retired = oldVolumes.stream().map(OldVolume::volume).toList();
+        return status.claimsNotRetired().stream()
+                .filter(claim -> request.discardsSurvivors() && !hasWrongDataOrNeverRan(claim))
+                .map(Claim::volume)
+                .filter(it ->
+                        request.survivors().withWrites().contains(it.id()) && !copies.contains(it))
+                .filter(it ->
+                        retired.contains(it) ? isRestored : isDiscoverable(it) && !areOfDiscard)
+                .toList();
     }
 
     /** Once kops has removed our tags from a copy, only the retired volumes show the discard. */

@@ -163,6 +163,10 @@ final class Survivors {
             return false;
         }
         Content saved = inspected.contents().get(id);
+        Content own = facts.contents().get(claim.volume().id());
+        if (saved != null && own != null && own.end().isAfter(saved.end())) {
+            return false; // The data outweighs what the times suggest.
+        }
         return isStranded(ledger, status, claim) && covers(snapshot, claim.volume(), status)
                 || saved != null && ledger.holdings().isBehind(claim.volume(), snapshot, saved);
     }

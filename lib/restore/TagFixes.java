@@ -158,7 +158,8 @@ public final class TagFixes {
     }
 
     public Proposal proposal() {
-        return new Proposal(Proposal.Kind.FIX_TAGS, facts, cluster, plan(), refusals(), words());
+        return new Proposal(Proposal.Kind.FIX_TAGS, facts, cluster, plan(), refusals(), words())
+                .withoutStaleVoters(judgement);
     }
 
     /** The command that makes these fixes, with its options. */
@@ -217,7 +218,7 @@ public final class TagFixes {
     }
 
     /** The sets to restore instead of repairing the tags of their volumes. */
-    public List<PartlyRestoredSet> partlyRestoredSets() {
+    private List<PartlyRestoredSet> partlyRestoredSets() {
         return after.stream()
                 .filter(etcd -> fixes.values().stream().anyMatch(f -> f.etcd.equals(etcd.etcd())))
                 .flatMap(etcd -> PartlyRestoredSet.of(etcd, repaired, ledger).stream())

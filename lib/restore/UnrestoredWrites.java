@@ -88,7 +88,8 @@ final class UnrestoredWrites {
         List<Instant> seen = new ArrayList<>();
         seen.add(facts.originOf(volume).map(Snapshot::startAt).orElse(volume.createdAt()));
         for (Snapshot other : facts.snapshotsOf(volume.id())) {
-            if (SnapshotRecord.isOfVolumeOnNode(other, volume)) {
+            boolean isEarlier = other.startAt().isBefore(part.snapshot().startAt());
+            if (isEarlier && SnapshotRecord.isOfVolumeOnNode(other, volume)) {
                 seen.add(other.startAt());
             }
         }
@@ -154,8 +155,9 @@ final class UnrestoredWrites {
     private boolean mayBeNewer(Volume volume) {
         Optional<Part> saved = set.partOf(volume.id());
         if (saved.isPresent()) {
-            // A volume that was in use may have been written to after its snapshot.
-            return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume);
+            // A volume in use may have been written to since, and a removed member is not restored.
+            return !SnapshotRecord.isOfVolumeAtRest(saved.get().snapshot(), volume)
+                    || ledger.holdings().isRemoved(volume);
         }
         if (Trace.of(volume).isStaged()) {
             return false;

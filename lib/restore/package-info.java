@@ -4,7 +4,6 @@
 //SOURCES LateStarter.java
 //SOURCES MemberEvidence.java
 //SOURCES MemberLists.java
-//SOURCES MissingMember.java
 //SOURCES NewVolumes.java
 //SOURCES NodeZones.java
 //SOURCES PartlyRestoredSet.java
@@ -24,6 +23,7 @@
 //SOURCES RolledBackData.java
 //SOURCES SpareVolume.java
 //SOURCES SpecComparison.java
+//SOURCES StaleVoters.java
 //SOURCES Survivors.java
 //SOURCES TagFixes.java
 //SOURCES TagSwaps.java

@@ -146,27 +146,19 @@ public record SnapshotSet(String set, String cluster, String etcd, List<String> 
         return leaveNoQuorum(parts.stream().filter(p -> SnapshotRecord.isMaybeEmpty(p.snapshot)).count());
     }
 
-    /**
-     * Whether fewer than a quorum had data for certain, by our tags and the S3 backups. Unlike {@link #isMaybeEmpty}, this also holds
-     * for another tool's snapshots of the same volumes.
-     */
-    public boolean isTaggedEmpty(Facts facts) {
-        return leaveNoQuorum(parts.stream().filter(part -> isTaggedEmpty(part.snapshot, facts)).count());
-    }
-
-    private boolean isTaggedEmpty(Snapshot snapshot, Facts facts) {
-        Snapshot ours = snapshot.record().set().isPresent() ? snapshot : facts.snapshotsOf(snapshot.source()).stream()
-                .filter(each -> each.record().set().isPresent() && isWithinWeek(each.startAt(), snapshot.startAt()))
-                .max(Comparator.comparing(Snapshot::startAt)).orElse(snapshot);
-        boolean isOfMember = facts.volume(snapshot.source()).filter(EtcdTag::isOn).isPresent(); // The checks of that volume apply.
-        return SnapshotRecord.isMaybeEmpty(ours) && !isOfMember && !hasServedSince(firstOfVolume(snapshot, facts), facts);
+    /** Whether fewer than a quorum had data for certain, because their volumes were new. Only the data can tell. */
+    public boolean mayBeBlank(Facts facts) {
+        long tagged = snapshots().stream().filter(SnapshotRecord::isMaybeEmpty)
+                .filter(each -> facts.volume(each.source()).filter(EtcdTag::isOn).isEmpty()) // Otherwise the checks of that volume apply.
+                .filter(each -> !hasServedSince(firstOfVolume(each, facts), facts)).count();
+        return leaveNoQuorum(tagged) || beforeReplacement(facts).isPresent();
     }
 
     /**
      * The last snapshot of the members' earlier volumes, if those of this set may have been blank. Other tools do not record that, and
      * a deleted volume no longer shows how it was created.
      */
-    public Optional<Snapshot> beforeReplacement(Facts facts) {
+    Optional<Snapshot> beforeReplacement(Facts facts) {
         List<Snapshot> earlier = parts.stream().flatMap(part -> beforeReplacement(part, facts).stream()).toList();
         return earlier.stream().max(Comparator.comparing(Snapshot::startAt)).filter(_ -> leaveNoQuorum(earlier.size()));
     }

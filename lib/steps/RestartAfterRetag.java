@@ -8,8 +8,6 @@ import cluster.Ledger;
 import cluster.PlannedChange;
 import cluster.QuorumJudgement;
 
-import steps.NodeStep.Operation;
-
 import tags.EtcdTag;
 import tags.Reader;
 
@@ -30,7 +28,7 @@ import java.util.TreeSet;
  * Plans the restarts after the tags of attached volumes were corrected. EC2 does not show which
  * tags etcd-manager has read, or whether it has been stopped.
  */
-final class RestartAfterRetag {
+public final class RestartAfterRetag {
     /** No run of fix-tags takes longer from its first change to its last. */
     private static final Duration ONE_RUN = Duration.ofMinutes(1);
 
@@ -58,7 +56,7 @@ final class RestartAfterRetag {
      * @param done the changes that a command has just made
      * @param ledger the state after those changes
      */
-    static List<Step> steps(List<PlannedChange> done, Ledger ledger, Instant now) {
+    public static List<Step> steps(List<PlannedChange> done, Ledger ledger, Instant now) {
         RestartAfterRetag tags = new RestartAfterRetag(ledger);
         for (PlannedChange change : done) {
             if (!tags.isAttachedSinceRetag(change, done, now)) {
@@ -182,7 +180,7 @@ final class RestartAfterRetag {
             if (etcds.size() == 1 && misled.containsKey(etcds.first())) {
                 renamed.addAll(misled.remove(etcds.first()));
             }
-            steps.add(step(Operation.STOP_ETCD, renamed, REREADS));
+            steps.add(step("stop_etcd", renamed, REREADS));
         } else {
             // A start or restart would wait in vain for the member on a misled node.
             etcds.removeAll(misled.keySet());
@@ -190,7 +188,7 @@ final class RestartAfterRetag {
         }
         // A step for several etcd clusters would also stop members that serve.
         misled.forEach((etcd, nodes) ->
-                steps.add(Operation.STOP_ETCD.on(nodes, Set.of(etcd), REREADS, 60)));
+                steps.add(new Step.OnNodes("stop_etcd", nodes, Set.of(etcd), REREADS)));
         return steps;
     }
 
@@ -199,16 +197,13 @@ final class RestartAfterRetag {
             return List.of();
         }
         if (renamed.isEmpty()) {
-            return List.of(
-                    step(Operation.START_ALL, stopped, "start etcd on the re-tagged volumes"));
+            return List.of(step("start_all", stopped, "start etcd on the re-tagged volumes"));
         }
-        String saves = "take a snapshot set, as older ones may have wrong member names";
-        return List.of(
-                step(Operation.RESTART_ETCD, renamed, REREADS),
-                new CommandStep.Save(ledger.cluster(), saves));
+        // start_all leaves a running etcd alone, and stop_etcd could stop a quorum that serves.
+        return List.of(step("restart_etcd", renamed, REREADS));
     }
 
-    private Step step(Operation operation, SortedSet<String> nodes, String does) {
-        return operation.on(nodes, etcds, does, 60);
+    private Step step(String function, SortedSet<String> nodes, String does) {
+        return new Step.OnNodes(function, nodes, etcds, does);
     }
 }

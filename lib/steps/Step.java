@@ -1,51 +1,46 @@
 package steps;
 
+import restore.PendingSet;
+
 import sets.RecoveryPoint;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/**
- * One recovery step. Each kind declares what it stops, starts and may lose. Safety checks use these
- * declarations, and never the text of a step.
- */
-public sealed interface Step permits CommandStep, NodeStep, QuestionStep {
-    /** What it does, in a few words. */
+/** What the operator does next. */
+public sealed interface Step {
+    /** What it does or what was found, in a few words. */
     String does();
 
-    /** How long it usually takes. */
-    int seconds();
+    /**
+     * One of our commands. It changes nothing, or shows a plan.
+     *
+     * @param words they begin with the command's name in the catalog
+     */
+    record Command(List<String> words, String does) implements Step {}
+
+    /** A function of {@code runbooks/commands.sh} that belongs to the command which names it. */
+    record OnNodes(String function, Set<String> nodes, Set<String> etcds, String does)
+            implements Step {
+        public List<String> words() {
+            return Stream.concat(Stream.of(function), nodes.stream().sorted()).toList();
+        }
+    }
+
+    /** Waits until EC2 has completed the snapshots with the latest data. */
+    record Wait(PendingSet pending) implements Step {
+        @Override
+        public String does() {
+            return pending.advice();
+        }
+    }
 
     /**
-     * The nodes on which it stops this etcd cluster and the API server, even if only for a time.
+     * A section of a runbook.
+     *
+     * @param does without characters that are special to a shell
+     * @param points what its restore would bring back, if it has one
      */
-    default List<String> stops(String etcd) {
-        return List.of();
-    }
-
-    /** Whether a member of this etcd cluster that is not running may start because of it. */
-    default boolean starts(String etcd) {
-        return false;
-    }
-
-    /** For each etcd cluster that it restores from snapshots, the writes that may be lost. */
-    default List<RecoveryPoint> recoveryPoints() {
-        return List.of();
-    }
-
-    /** Whether it forms a new quorum of this etcd cluster from snapshots. */
-    default boolean restoresQuorum(String etcd) {
-        return recoveryPoints().stream()
-                .anyMatch(point ->
-                        point.etcd().equals(etcd) && point.loss() != RecoveryPoint.DataLoss.NONE);
-    }
-
-    /** Whether it is a question that arises because no snapshot set can be restored. */
-    default boolean asksForBackup() {
-        return this instanceof QuestionStep asked && asked.question().asksForBackup();
-    }
-
-    /** Whether etcd is stopped and its volumes are detached when the step ends. */
-    default boolean leavesEtcdStopped() {
-        return false;
-    }
+    record Read(Section section, String does, List<RecoveryPoint> points) implements Step {}
 }

@@ -1,83 +1,109 @@
 package steps;
 
+import account.Trace;
 import account.Volume;
 
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
-import cluster.Holdings;
-import cluster.Holdings.Standing;
+import cluster.EtcdCluster.Member;
+import cluster.Facts;
 
-import tags.LiveTags;
-import tags.Reason;
+import tags.Membership;
+import tags.Reader;
 import tags.Reason.Code;
+import tags.VolumeName;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
-/** What is known about the volumes whose data must be inspected. It does not change the plan. */
-final class SuspectVolumes {
-    private static final Set<Code> TAG_FAULTS = Set.of(Code.UNTAGGED, Code.TAG_MISSING);
-
-    private final Holdings holdings;
-    private final List<Claim> claims = new ArrayList<>();
-
-    /** All volumes of the etcd clusters that have a suspect one. */
-    private final List<Claim> compared = new ArrayList<>();
-
-    SuspectVolumes(PlanBuilder plan) {
-        holdings = plan.holdings();
-        for (EtcdCluster etcd : plan.selected()) {
-            List<Claim> suspects = new InspectionPolicy(plan.state(), etcd).suspectClaims();
-            if (!suspects.isEmpty()) {
-                claims.addAll(suspects);
-                compared.addAll(etcd.claimsNotRetired());
-            }
-        }
-    }
-
-    boolean isEmpty() {
-        return claims.isEmpty();
-    }
+/**
+ * Decides which volumes must be inspected before any step relies on them. A volume is trusted if
+ * kops or a restore created it for a member, its tag and Name agree, it is in the member's zone,
+ * and the member has no second volume. Every other volume is suspect.
+ */
+record SuspectVolumes(Facts facts, EtcdCluster etcd) {
+    private static final Set<Code> UNUSUAL =
+            Set.of(
+                    Code.DUPLICATE_NAME,
+                    Code.RECORD_MISMATCH,
+                    Code.UNTAGGED,
+                    Code.MEMBER_NOT_IN_LIST,
+                    Code.MEMBER_LIST_DISAGREES,
+                    Code.BEHIND_QUORUM,
+                    Code.DATA_UNFIT);
 
     List<Claim> claims() {
-        return claims;
+        if (etcd.isAtHome(facts)) {
+            return List.of();
+        }
+        List<Claim> suspect = new ArrayList<>(etcd.claimsNotRetired());
+        suspect.removeIf(claim -> !claim.volume().isReadable() || isTrusted(claim));
+        Predicate<Member> isTrusted = m -> m.counted() && !suspect.containsAll(m.claims());
+        if (etcd.serving(facts).count(isTrusted) >= etcd.quorum()) {
+            suspect.removeIf(this::isDispensable);
+        }
+        return suspect;
     }
 
-    List<Claim> compared() {
-        return compared;
+    /**
+     * A quorum on trusted volumes has every write, so an unattached volume's data is irrelevant.
+     * One with an unknown name must still be retired, if a node could mount it at its next start.
+     */
+    private boolean isDispensable(Claim claim) {
+        boolean isMountable =
+                Reader.isMountable(claim.volume(), etcd.generation(), etcd.cluster(), etcd.etcd());
+        if (claim.isMisnamed() && isMountable) {
+            return false;
+        }
+        return hasCompetingVolume(claim)
+                ? etcd.serving(facts).isResyncing(claim.member())
+                : claim.volume().isFree();
     }
 
-    /** Whether kops has created them all, and they have lost some of their tags but not all. */
-    boolean onlyLackTags() {
-        return claims.stream().allMatch(SuspectVolumes::onlyLacksTags);
-    }
-
-    private static boolean onlyLacksTags(Claim claim) {
+    private boolean isTrusted(Claim claim) {
         Volume volume = claim.volume();
-        boolean isFromKops = volume.snapshot().isEmpty() && volume.tag(LiveTags.NAME).isPresent();
-        List<Code> faults = claim.reasons().stream().map(Reason::code).toList();
-        return isFromKops && !faults.isEmpty() && TAG_FAULTS.containsAll(faults);
+        if (claim.has(Code.LEFT_OVER)) {
+            // An S3 restore may have used it, if a node could attach it instead of a member's.
+            return !etcd.running(facts).isEmpty()
+                    || etcd.members().stream().noneMatch(m -> m.zone().equals(volume.zone()));
+        }
+        boolean isUnusual = claim.reasons().stream().anyMatch(r -> UNUSUAL.contains(r.code()));
+        if (isUnusual || !etcd.agreed() || !tagAndNameAgree(claim) || hasCompetingVolume(claim)) {
+            return false;
+        }
+        if (claim.has(Code.WRONG_ZONE)) {
+            return false;
+        }
+        if (claim.has(Code.BLANK_SUSPECT)) {
+            boolean isUnsynced = volume.attachedTo().isPresent() && !etcd.hasData(claim.member());
+            return etcd.serving(facts).isUp() && !isUnsynced;
+        }
+        boolean isOurs = volume.snapshot().isEmpty() || Trace.of(volume).isOfRestore();
+        return isOurs || etcd.serving(facts).isUp();
     }
 
-    /** Those whose data has not been read. */
-    List<Claim> unknown() {
-        return claims.stream()
-                .filter(claim -> holdings.of(claim.volume()) == Standing.UNREAD)
-                .toList();
+    private boolean tagAndNameAgree(Claim claim) {
+        List<String> names = new ArrayList<>();
+        VolumeName.of(claim.volume()).map(VolumeName::member).ifPresent(names::add);
+        Membership.claimed(claim.volume(), etcd.etcd()).ifPresent(names::add);
+        return !claim.member().isEmpty() && names.stream().allMatch(claim.member()::equals);
     }
 
-    /** Those for which an inspection was inconclusive. */
-    List<Volume> unresolved(SnapshotCoverage coverage) {
-        List<Volume> unresolved = new ArrayList<>();
-        for (Claim claim : claims) {
-            Standing standing = holdings.of(claim.volume());
-            // A volume that snapshot-all skips can never be inspected.
-            boolean isUnread = standing == Standing.UNREAD && coverage.covers(claim.volume());
-            if (isUnread || standing == Standing.RIVAL) {
-                unresolved.add(claim.volume());
+    /** Whether the member has a second volume, or one that this volume's restore discarded. */
+    private boolean hasCompetingVolume(Claim claim) {
+        Volume volume = claim.volume();
+        for (Claim other : etcd.claimsNotRetired()) {
+            boolean isDuplicate = other != claim && other.member().equals(claim.member());
+            boolean wasDiscarded =
+                    Trace.of(volume).discardsSurvivors()
+                            && !Trace.of(other.volume()).isOfRestore()
+                            && other.volume().createdAt().isBefore(volume.createdAt());
+            if (isDuplicate || wasDiscarded) {
+                return true;
             }
         }
-        return unresolved;
+        return false;
     }
 }

@@ -3,7 +3,6 @@ package scripts.quorum;
 import account.SnapshotRecord;
 import account.Volume;
 
-import cluster.Content;
 import cluster.EtcdCluster;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
@@ -20,12 +19,10 @@ import report.Problem;
 import restore.RolledBackData;
 import restore.SpecComparison;
 
-import sets.SetProof;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 
-import steps.Recovery;
-import steps.RecoverySteps;
+import steps.StepReport;
 
 import store.BackupFindings;
 import store.BackupStore;
@@ -126,26 +123,20 @@ public record ClusterCheck(
         check.suggest(check.ifDataIsMissing());
     }
 
-    /** Reports the steps to a healthy cluster, if it needs any. */
+    /** Reports the next step towards a healthy cluster, if it needs one. */
     public void suggestRecovery(List<EtcdCluster> etcds, Inspection inspection) {
         if (etcds.stream().allMatch(etcd -> etcd.isAtHome(facts))) {
             return;
         }
-        Recovery recovery =
-                new RecoverySteps(ops)
-                        .add(facts, cluster, List.of(), set -> readIfRuined(set, inspection));
-        if (recovery.suitsRecover() && etcds.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
+        boolean suitsRecover =
+                new StepReport(ops, cluster)
+                        .add(
+                                facts,
+                                List.of(),
+                                inspection.reportingTo(ops.scratch().report())::proof);
+        if (suitsRecover && etcds.stream().noneMatch(EtcdCluster::isRunByProtokube)) {
             String recover = ops.commands().withStore(List.of("recover", "--cluster", cluster));
             report.recovery().recommend(recover);
         }
-    }
-
-    /** The latest sets of a ruined volume may be ruined too, so no step may name one unread. */
-    private SetProof readIfRuined(SnapshotSet set, Inspection inspection) {
-        boolean isAnyRuined =
-                set.snapshots().stream()
-                        .flatMap(snapshot -> facts.volume(snapshot.volume()).stream())
-                        .anyMatch(volume -> facts.isKnown(volume, Content.Kind.RUINED));
-        return isAnyRuined ? inspection.proof(set) : SetProof.UNREAD;
     }
 }

@@ -35,7 +35,7 @@ public record HealthWait(Context ops, String stateStore, Inspection inspection) 
             stop.pause(INTERVAL);
         }
         if (stop.nanos() >= until) {
-            // The recovery steps must not name a set that was deleted during the wait.
+            // The next step must not name a set that was deleted during the wait.
             ops.session().queries().forgetSnapshots();
         }
     }

@@ -49,10 +49,10 @@ public final class TagRepair {
     public Proposal propose() {
         report.count("volumes_read", facts.volumes().size());
         report.count("volumes_to_fix", fixes.fixes().size());
-        report.count("refusals", fixes.refusals().size());
+        report.count("refusals", fixes.proposal().refusals().size());
         DuplicateChoices choices = new DuplicateChoices(ops, facts, cluster, fixes);
-        List<Problem> refusals = fixes.refusals().stream().map(choices::addTo).toList();
-        return fixes.proposal().withRefusals(refusals);
+        Proposal proposal = fixes.proposal();
+        return proposal.withRefusals(proposal.refusals().stream().map(choices::addTo).toList());
     }
 
     public Proposal proposeAgain(Facts now) {
@@ -60,7 +60,7 @@ public final class TagRepair {
     }
 
     public void reportEvidenceAndUndo(PlanResult result) {
-        if (!fixes.refusals().isEmpty()) {
+        if (!fixes.proposal().refusals().isEmpty()) {
             return;
         }
         fixes.revealedWarnings().forEach(report::add);

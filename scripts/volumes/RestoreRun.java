@@ -27,7 +27,6 @@ import report.Outcome;
 import report.Problem;
 
 import restore.InheritedTags;
-import restore.MissingMember;
 import restore.Proposal;
 import restore.RecoveryPoints;
 import restore.Restore;
@@ -58,7 +57,7 @@ public final class RestoreRun {
     private final EtcdReport report;
     private final String cluster;
     private final Facts facts;
-    private final Inspection inspection;
+
     private final PlanOptions plan;
     private final RestorePlanner planner;
     private final VolumeChanges changes;
@@ -71,14 +70,14 @@ public final class RestoreRun {
             Inspection inspection,
             PlanOptions plan) {
         this.ops = ops;
-        this.inspection = inspection;
+
         this.plan = plan;
         report = ops.report();
         cluster = ops.namedCluster();
         facts = state.facts();
         stateStore = state.store();
         planner = new RestorePlanner(ops, facts, request, inspection);
-        changes = new VolumeChanges(ops, plan, inspection::known);
+        changes = new VolumeChanges(ops, plan, inspection);
     }
 
     /**
@@ -173,16 +172,10 @@ public final class RestoreRun {
 
     private Foreseen nothingToRestore(Problem refusal) {
         stateStore.problems().forEach(report::add);
-        Optional<MissingMember> missing =
-                planner.request().isEmptyVolume()
-                        ? Optional.empty()
-                        : MissingMember.of(refusal, ops.scope().etcds(), planner.proposals(facts));
-        missing.flatMap(MissingMember::instead)
-                .ifPresent(instead -> report.next(ops.commands().withStore(instead.words())));
         if (report.next().isEmpty()) {
             changes.suggestRecovery(facts, List.of());
         }
-        return VolumeChanges.refuse(ops, missing.map(MissingMember::refusal).orElse(refusal));
+        return VolumeChanges.refuse(ops, refusal);
     }
 
     /** Refuses a type, size, IOPS or throughput that EC2 would reject midway. */
@@ -265,9 +258,6 @@ public final class RestoreRun {
         List<RecoveryPoint> points = RecoveryPoints.of(proposed);
         report.recovery().addPoints(points);
         Proposal proposal = withWayPastKey(withRefusalsToApply(proposed), restore);
-        if (planner.namedSet().isPresent() && !proposal.refusals().isEmpty()) {
-            inspection.refused();
-        }
 
         Lookout lookout = new Lookout(ops.session().queries(), known, Set.of());
         Ec2Writer writer = new Ec2Writer(ops.session().connection());

@@ -2,7 +2,6 @@ package scripts.volumes;
 
 import apply.VolumeChanges;
 
-import change.PlanOptions;
 import change.PlanResult;
 
 import cluster.Clusters;
@@ -29,7 +28,7 @@ import java.util.function.Function;
  * @param restore its name
  */
 public record RollbackRun(Context ops, ClusterState state, String restore) {
-    public PlanResult showOrApply(PlanOptions plan) {
+    public PlanResult showOrApply(VolumeChanges changes) {
         state.store().problems().forEach(ops.report()::add);
         ops.report().restore(restore);
         Set<String> etcds = ops.scope().etcds();
@@ -38,8 +37,7 @@ public record RollbackRun(Context ops, ClusterState state, String restore) {
             throw VolumeChanges.refuse(ops, proposal.refusals().get(0));
         }
         Function<Facts, Proposal> planner = now -> proposals(now).ofBegunRollback(restore, etcds);
-        PlanResult result =
-                new VolumeChanges(ops, plan).showOrApplyTags(proposal, planner, Set.of());
+        PlanResult result = changes.showOrApplyTags(proposal, planner, Set.of());
         if (result.outcome() == Outcome.DONE) {
             reportOldVolumes(proposal);
         }

@@ -1,5 +1,6 @@
 package command;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -66,8 +67,12 @@ class ClusterStateLoaderTest {
             Harness.Ran ran =
                     Harness.in(cloud)
                             .restoreVolume(RestoreFixture.with(ARGS, "--set", "night-1", "--yes"));
-            String[] rest = suggested(ran.mustEnd("done", 0), "restore-volume");
-            assertTrue(List.of(rest).contains(StateStore.URL), ran.shown());
+            List<String> commands =
+                    ran.mustEnd("done", 0).next().stream()
+                            .filter(it -> it.startsWith("./jbang"))
+                            .toList();
+            assertEquals(2, commands.size(), ran.shown());
+            assertTrue(commands.stream().allMatch(it -> it.contains(StateStore.URL)), ran.shown());
         }
     }
 

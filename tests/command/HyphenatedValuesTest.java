@@ -40,7 +40,11 @@ class HyphenatedValuesTest {
                 RestoreFixture.start(world.without(Worlds.volumeId(cluster, etcd, member)))) {
             Harness harness = account.harness();
             Harness.Ran plan =
-                    harness.restoreVolume(printedRestore(harness.verify("--etcd=" + etcd)));
+                    harness.restoreVolume(
+                            "--cluster=" + cluster,
+                            "--etcd=" + etcd,
+                            "--member=" + member,
+                            "--empty");
             assertEquals(0, plan.code(), plan.shown());
             Harness.Ran done = harness.restoreVolume(printedRestore(plan)).mustEnd("done", 0);
             harness.restoreVolume(printedRestore(done)).mustEnd("planned", 0);

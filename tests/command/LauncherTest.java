@@ -63,9 +63,9 @@ class LauncherTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = STARTS)
     void next_has_whole_command_lines_of_it(String variable, String value, String line) throws Exception {
-        try (Cloud cloud = Cloud.start(Worlds.named("two-volumes-gone"))) {
+        try (Cloud cloud = Cloud.start(Worlds.named("tags-wrong"))) {
             Harness.Ran ran = Harness.in(cloud).with(Map.of(variable, value)).verify();
-            assertTrue(ran.json().get("next").get(0).asString().startsWith(line.formatted("snapshot-all") + " --cluster "),
+            assertTrue(ran.json().get("next").get(0).asString().startsWith(line.formatted("fix-tags") + " --cluster "),
                     ran.out());
             assertFalse(line.startsWith("jbang") && ran.out().contains("./jbang"), ran.out());
         }

@@ -86,7 +86,8 @@ public class RepositoryTest {
                     "store.", "tools.jackson."),
             "lib/steps", List.of("java.", "cluster.", "sets.", "restore.", "report.", "output.", "command."),
             "lib/change", List.of("java.", "cluster.", "process.", "report.", "output.", "aws.", "ec2.", "command.", "picocli."),
-            "lib/apply", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "output.", "aws.", "ec2.", "command.", "change."),
+            "lib/apply", List.of("java.", "cluster.", "sets.", "restore.", "steps.", "report.", "output.", "aws.", "ec2.", "command.", "change.",
+                    "image."),
             "scripts/copies", List.of("java.", "change.", "cluster.", "sets.", "process.", "report.", "output.", "aws.", "ec2.", "command."),
             "scripts/retention", List.of("java.", "cluster.", "sets.", "inventory.", "process.", "report.", "output.", "aws.", "ec2.",
                     "store.", "command.", "change.", "picocli.", "tools.jackson."),
@@ -305,7 +306,7 @@ public class RepositoryTest {
 
     @Test
     void steps_are_planned_without_the_report_or_the_command_line() {
-        assertEquals(List.of("RecoverySteps.java"), javaFiles("lib/steps").stream()
+        assertEquals(List.of("StepReport.java"), javaFiles("lib/steps").stream()
                 .filter(file -> !all("^import (report(?!\\.Problem\\b)|output|command)\\.", read(file)).isEmpty())
                 .map(file -> file.getFileName().toString()).toList());
     }

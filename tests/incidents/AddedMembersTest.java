@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import account.VolumeSettings;
 
+import cluster.Clusters;
 import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.EtcdCluster;
@@ -29,17 +30,13 @@ import report.Problem;
 import restore.Proposal;
 import restore.Proposals;
 
-import sets.SetProof;
-
-import steps.PlanningState;
-import steps.QuestionStep;
-import steps.RecoveryPlanner;
+import steps.NextStep;
+import steps.Section;
 import steps.Step;
 
 import tags.Membership;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,7 +138,8 @@ class AddedMembersTest {
         assertTrue(refusals.get(0).hint().contains("added: " + COPY + ". Retire one"));
 
         assertEquals(List.of(), proposals.ofSpare(COPY).refusals());
-        assertMembers(FIVE, PlannedChange.applied(proposals.ofSpare(COPY).plan().changes(), facts));
+        Facts retired = PlannedChange.applied(proposals.ofSpare(COPY).plan().changes(), facts);
+        assertEquals(Optional.empty(), judge(retired).known().oldCopies());
     }
 
     @Test
@@ -191,20 +189,15 @@ class AddedMembersTest {
     }
 
     @Test
-    void the_plan_asks_for_the_members() {
-        PlanningState state =
-                new PlanningState(
-                        read(LEFT, data("c", FIVE, LATER)),
-                        C,
-                        Set.of("main"),
-                        Optional.empty(),
-                        true,
-                        set -> SetProof.UNREAD,
-                        Map.of(),
-                        Instant.parse("2026-01-01T00:00:00Z"));
-        List<Step> steps = RecoveryPlanner.plan(state, List.of(), 20).steps();
-        String question = ((QuestionStep) steps.get(steps.size() - 1)).does();
-        assertTrue(question.contains("which members main currently has"), question);
+    void the_next_step_starts_nothing() {
+        QuorumJudgement judgement =
+                new QuorumJudgement(
+                        new Clusters(read(LEFT, data("c", FIVE, LATER))), C, Optional.empty());
+        Step step =
+                new NextStep(judgement, Set.of("main"), Proposals.Options.NONE, true)
+                        .find()
+                        .orElseThrow();
+        assertEquals(Section.READ_VOLUMES, ((Step.Read) step).section());
     }
 
     private static void assertUndecided(List<String> tagged, List<String> read, Facts facts) {

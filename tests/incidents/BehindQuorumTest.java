@@ -24,7 +24,7 @@ class BehindQuorumTest {
     private static final String C = Worlds.CLUSTER;
     private static final String B = TruthTable.vol("main", "b");
     private static final String COPY = "vol-0123456789abcdef0";
-    private static final String EMPTY_INSTEAD = "--member b --empty";
+    private static final String EMPTY_INSTEAD = "member b of main has no usable volume";
 
     /**
      * The node of b is gone, and so is its volume. A snapshot of it is left, taken by another tool.

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import cluster.Clusters;
 import cluster.Content;
 import cluster.DecisionsTest;
 import cluster.Facts;
+import cluster.QuorumJudgement;
 
 import history.Position;
 
@@ -18,12 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import practice.World;
 import practice.Worlds;
 
-import sets.SetProof;
+import restore.Proposals;
 
-import steps.CommandStep;
-import steps.PlanningState;
-import steps.QuestionStep;
-import steps.RecoveryPlanner;
+import steps.NextStep;
 import steps.Step;
 
 import support.Harness;
@@ -150,27 +149,21 @@ class CopiesOfUntaggedVolumesTest {
     @ValueSource(booleans = {true, false})
     void after_an_inspection_the_steps_retire_the_copies_only_if_they_are_older(
             boolean isCopyNewer) {
-        List<Step> steps = stepsAfterInspection("one", isCopyNewer ? 12 : 8);
-        List<String> commands =
-                steps.stream()
-                        .filter(CommandStep.class::isInstance)
-                        .map(step -> String.join(" ", ((CommandStep) step).words()))
-                        .toList();
-        for (String original : ORIGINALS) {
-            boolean isRetired = commands.toString().contains(copyOf(original) + " --retire");
-            assertEquals(!isCopyNewer, isRetired, commands.toString());
-        }
-        assertFalse(steps.stream().anyMatch(QuestionStep.class::isInstance), commands.toString());
+        List<String> words =
+                ((Step.Command) stepAfterInspection("one", isCopyNewer ? 12 : 8)).words();
+        boolean retiresCopy =
+                ORIGINALS.stream().anyMatch(it -> words.contains(copyOf(it)))
+                        && words.contains("--retire");
+        assertEquals(!isCopyNewer, retiresCopy, words.toString());
     }
 
     @Test
     void the_steps_ask_which_volume_is_meant_if_the_data_cannot_be_compared() {
-        List<Step> steps = stepsAfterInspection("another", 10);
-        String question = steps.get(steps.size() - 1).does();
+        String question = stepAfterInspection("another", 10).does();
         assertTrue(question.matches("which of vol-\\w+ and vol-\\w+ .*"), question);
     }
 
-    private List<Step> stepsAfterInspection(String tokenOfCopies, int indexOfCopies) {
+    private Step stepAfterInspection(String tokenOfCopies, int indexOfCopies) {
         tool.snapshotAll();
         Map<String, Content> read = new HashMap<>();
         for (String etcd : List.of("main", "events")) {
@@ -183,17 +176,8 @@ class CopiesOfUntaggedVolumesTest {
         }
         Facts facts =
                 DecisionsTest.facts(RestoreFixture.worldOf(account.cloud())).withContents(read);
-        PlanningState state =
-                new PlanningState(
-                        facts,
-                        C,
-                        Set.of(),
-                        Optional.empty(),
-                        true,
-                        set -> SetProof.UNREAD,
-                        Map.of(),
-                        Instant.now());
-        return RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps();
+        QuorumJudgement judgement = new QuorumJudgement(new Clusters(facts), C, Optional.empty());
+        return new NextStep(judgement, Set.of(), Proposals.Options.NONE, true).find().orElseThrow();
     }
 
     private static Content data(Membership of, String token, int index) {

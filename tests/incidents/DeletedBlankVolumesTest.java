@@ -39,11 +39,9 @@ class DeletedBlankVolumesTest {
     private static final String BACKUPS = Worlds.CLUSTER + "/backups/etcd/main/";
 
     @Test
-    void our_last_set_with_data_is_proposed() {
+    void the_operator_is_asked_and_told_our_last_set_with_data() {
         World world = account(ours("good", LOST, 4), maybeEmpty("blank", "abc"));
-        Harness.Ran plan = plan(world);
-        assertEquals("good", source(plan));
-        assertTrue(plan.out().contains("add --set blank --inspect"), plan.shown());
+        assertEquals("good", lastWithData(world));
         assertTrue(plan(world, "--set", "blank").warnings().contains("BLANK_SUSPECT"));
     }
 
@@ -61,25 +59,18 @@ class DeletedBlankVolumesTest {
         assertEquals(Set.of("a", "b"), Set.copyOf(plan.texts("changes", "member")));
     }
 
-    @ParameterizedTest
-    @CsvSource({"200, 4", "30, 1"})
-    void the_s3_backups_show_whether_the_volumes_of_another_tools_snapshots_had_data(
-            int minutesSinceBackup, int hours) {
+    @Test
+    void a_later_s3_backup_shows_that_the_volumes_of_another_tools_snapshots_had_data() {
         World world = account(others(LOST, 4), others(BLANK, 2), others(BLANK, 1));
-        Harness.Ran plan =
-                plan(withBackup(world, minutesSinceBackup), "--state-store", StateStore.URL);
-        assertEquals(hours, hoursOf(plan), plan.shown());
+        Harness.Ran plan = plan(withBackup(world, 30), "--state-store", StateStore.URL);
+        assertEquals(1, hoursOf(plan), plan.shown());
         assertFalse(plan.warnings().contains("BLANK_SUSPECT"), plan.shown());
     }
 
     @Test
-    void without_a_state_store_the_warning_names_the_snapshots_of_the_lost_volumes() {
-        World world = account(others(LOST, 4), others(BLANK, 1));
-        Matcher named =
-                Pattern.compile("earlier volumes: --set (snap-\\w+)").matcher(plan(world).out());
-        assertTrue(named.find());
-        Harness.Ran older = plan(world, "--set", named.group(1));
-        assertEquals(4, hoursOf(older));
+    void otherwise_the_question_names_the_snapshots_of_the_lost_volumes() {
+        World world = account(others(LOST, 4), others(BLANK, 2), others(BLANK, 1));
+        assertEquals(4, hoursOf(plan(world, "--set", lastWithData(world))));
     }
 
     @ParameterizedTest
@@ -103,13 +94,13 @@ class DeletedBlankVolumesTest {
         Stream<World.Snapshot> failed = ours("failed", BLANK, 0).map(it -> it.state("error", "0%"));
         assertEquals(
                 "good",
-                source(plan(account(ours("good", LOST, 4), maybeEmpty("blank", "abc"), failed))));
+                lastWithData(account(ours("good", LOST, 4), maybeEmpty("blank", "abc"), failed)));
     }
 
     @Test
-    void our_tag_also_holds_for_another_tools_snapshots_of_those_volumes() {
+    void both_tools_may_have_taken_snapshots_of_the_blank_volumes() {
         World world = account(ours("good", LOST, 4), maybeEmpty("blank", "abc"), others(BLANK, 0));
-        assertEquals(4, hoursOf(plan(world)));
+        assertEquals(4, hoursOf(plan(world, "--set", lastWithData(world))));
     }
 
     @Test
@@ -118,7 +109,20 @@ class DeletedBlankVolumesTest {
                 BLANK.withVolumes(
                         it -> isOfMain(it.tags()) ? it.id(Worlds.id("vol", it.id())) : it);
         World world = withBackup(account(others(LOST, 6), others(BLANK, 4), others(again, 1)), 330);
-        assertEquals(6, hoursOf(plan(world, "--state-store", StateStore.URL)));
+        assertEquals(6, hoursOf(plan(world, "--set", lastWithData(world))));
+    }
+
+    /** The snapshot set that the refusal names. */
+    private static String lastWithData(World world) {
+        try (Cloud cloud = Cloud.start(world, RestoreFixture.quick())) {
+            Harness.Ran ran =
+                    Harness.in(cloud)
+                            .restoreVolume("--cluster", Worlds.CLUSTER)
+                            .mustEnd("refused", 20);
+            Matcher named = Pattern.compile("before them is ([\\w-]+)").matcher(ran.out());
+            assertTrue(named.find(), ran.shown());
+            return named.group(1);
+        }
     }
 
     private static long hoursOf(Harness.Ran plan) {

@@ -23,6 +23,9 @@ class FailedVolumeTest {
     private static final String A = TruthTable.vol("main", "a");
     private static final String B = TruthTable.vol("main", "b");
     private static final String C = TruthTable.vol("main", "c");
+    private static final String REPLACE_A =
+            "# Read runbooks/one-member-volume-lost.md, Manual procedure:"
+                    + " member a of main has no usable volume";
     private static final String[] NAMED = {"--failed", A, "--failed", B};
     private static final Settings IMPAIRED = RestoreFixture.quick().impaired(A);
 
@@ -61,20 +64,18 @@ class FailedVolumeTest {
                 "# Read runbooks/volume-failed.md, Manual procedure:"
                         + " whether to repair or to replace the impaired "
                         + A,
-                steps(WHOLE, IMPAIRED).get(1));
+                steps(WHOLE, IMPAIRED).getFirst());
     }
 
     @Test
-    void an_attached_volume_in_error_is_detached_from_its_node_only() {
-        List<String> steps = steps(inError(WHOLE, A), RestoreFixture.quick());
-        String stop = "stop_etcd " + Worlds.instanceId(Worlds.CLUSTER, "a");
-        assertTrue(steps.stream().anyMatch(step -> step.endsWith(stop)), "" + steps);
+    void a_volume_in_error_is_replaced_even_while_it_is_attached() {
+        assertEquals(List.of(REPLACE_A), steps(inError(WHOLE, A), RestoreFixture.quick()));
     }
 
     @Test
     void once_detached_it_is_replaced_with_an_empty_volume() {
         List<String> steps = steps(WHOLE.withVolume(A, World.Volume::detached), IMPAIRED);
-        assertTrue(steps.stream().anyMatch(s -> s.contains("--member a --empty")), "" + steps);
+        assertEquals(List.of(REPLACE_A), steps);
     }
 
     @Test

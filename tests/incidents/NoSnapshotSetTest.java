@@ -86,7 +86,7 @@ class NoSnapshotSetTest {
     }
 
     @Test
-    void snapshots_of_too_few_members_are_named_with_the_command_that_reads_them() {
+    void snapshots_of_too_few_members_are_named_with_their_runbook() {
         World.Snapshot newest = snapshot("main", "a");
         World.Volume volume = WHOLE.volume(newest.volumeId());
         World.Snapshot older =
@@ -96,7 +96,7 @@ class NoSnapshotSetTest {
         String section = "restore-troubleshooting.md, Only snapshots from another tool exist";
         assertTrue(next.get(0).startsWith(PAGE + section), next.get(0));
         assertTrue(next.get(0).contains(newest.id()), next.get(0));
-        assertTrue(next.get(1).contains("inspect-snapshot " + newest.id()), next.get(1));
+
         assertFalse(next.toString().contains(older.id()), next::toString);
     }
 
@@ -117,7 +117,7 @@ class NoSnapshotSetTest {
             world = world.plus(snapshot.tag("etcd-ops/zone", Worlds.REGION + member));
         }
         String then = verify(world).next().get(0);
-        assertTrue(then.matches(".*restore-volume .*--set snap-.*"), then);
+        assertTrue(then.matches(".*restore main from snapshot set snap-.*"), then);
     }
 
     @Test

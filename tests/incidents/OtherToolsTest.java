@@ -47,9 +47,9 @@ class OtherToolsTest {
             Harness.Ran judged = harness.verify("--cluster", Worlds.CLUSTER);
             judged.mustEnd("lost", 20);
             String next = judged.next().toString();
-            assertTrue(next.contains("--set snap-0da"), judged.shown());
+            assertTrue(next.contains("snapshot set snap-0da"), judged.shown());
 
-            String set = next.replaceAll("(?s).*--set (snap-\\w+).*", "$1");
+            String set = next.replaceAll("(?s).*snapshot set (snap-\\w+).*", "$1");
             harness.restoreVolume("--cluster", Worlds.CLUSTER, "--set", set, "--yes")
                     .mustEnd("done", 0);
             long made =

@@ -98,7 +98,7 @@ class PendingSetTest {
         assertWaitsForToday(run(command));
 
         account.cloud().clock().advance(SNAPSHOT_TAKES);
-        assertTrue(run("verify-quorum-volumes").next().toString().contains("--set today"));
+        assertTrue(run("verify-quorum-volumes").next().toString().contains("set today"));
         applyAndExpect(run("restore-volume"), "today");
     }
 
@@ -142,7 +142,7 @@ class PendingSetTest {
 
         Harness.Ran ran = run("verify-quorum-volumes");
 
-        assertTrue(ran.out().contains("--etcd main --set today"), ran.shown());
+        assertTrue(ran.out().contains("restore main from snapshot set today"), ran.shown());
         assertFalse(ran.out().contains(WAIT), ran.out());
     }
 
@@ -166,6 +166,6 @@ class PendingSetTest {
         Harness.Ran ran = run("verify-quorum-volumes");
 
         assertFalse(ran.out().contains(WAIT), ran.out());
-        assertTrue(ran.out().contains("--set yesterday"), ran.out());
+        assertTrue(ran.out().contains("from snapshot set yesterday"), ran.out());
     }
 }

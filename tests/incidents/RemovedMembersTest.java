@@ -14,6 +14,7 @@ import cluster.QuorumJudgement;
 import org.junit.jupiter.api.Test;
 
 import practice.Cloud;
+import practice.StateStore;
 import practice.World;
 import practice.Worlds;
 
@@ -21,6 +22,7 @@ import support.Harness;
 import support.RestoreFixture;
 import support.TruthTable;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,24 @@ class RemovedMembersTest {
 
     private static Cloud start(World world) {
         return Cloud.start(world, RestoreFixture.quick());
+    }
+
+    /** Without a running node, only the cluster spec shows who the members are. */
+    private static Cloud startWithSpec(World world) {
+        List<World.StoredObject> store =
+                StateStore.of(
+                        C,
+                        List.of("main", "events"),
+                        List.of("b"),
+                        member -> "master-" + member,
+                        Instant.now());
+        return start(
+                world.withoutObjects(StateStore.URL)
+                        .plus(store.toArray(World.StoredObject[]::new)));
+    }
+
+    private static Harness withStore(Cloud cloud) {
+        return Harness.in(cloud).with(Map.of("KOPS_STATE_STORE", StateStore.URL));
     }
 
     private static World.Volume volume(Cloud cloud, String id) {
@@ -67,12 +87,12 @@ class RemovedMembersTest {
     void what_is_left_in_the_zone_of_a_member_is_saved_apart_from_the_set_while_no_member_runs() {
         String left = TruthTable.vol("main", "a");
         World gone = RestoreFixture.nodesGone(ONE).withVolume(left, v -> v.zone("eu-central-1b"));
-        try (Cloud cloud = start(gone)) {
-            Harness.in(cloud).snapshotAll("--cluster", C, "--set", "s1");
+        try (Cloud cloud = startWithSpec(gone)) {
+            withStore(cloud).snapshotAll("--cluster", C, "--set", "s1");
             assertEquals(
                     1, cloud.snapshots().stream().filter(s -> s.volumeId().equals(left)).count());
             Harness.Ran sets =
-                    Harness.in(cloud).verifySnapshots("--cluster", C).mustEnd("at_risk", 21);
+                    withStore(cloud).verifySnapshots("--cluster", C).mustEnd("at_risk", 21);
             assertEquals(List.of("restorable", "restorable"), sets.texts("sets", "verdict"));
         }
     }
@@ -80,11 +100,11 @@ class RemovedMembersTest {
     @Test
     void the_lost_volume_comes_back_from_the_set_and_the_others_never_start() {
         World lost = RestoreFixture.nodesGone(snapshotted()).without(MAIN_B);
-        try (Cloud cloud = start(lost)) {
-            Harness harness = Harness.in(cloud);
+        try (Cloud cloud = startWithSpec(lost)) {
+            Harness harness = withStore(cloud);
             Harness.Ran judged = harness.verify("--cluster", C, "--etcd", "main");
             judged.mustEnd("lost", 20);
-            assertTrue(judged.next().toString().contains("restore-volume"), judged.shown());
+            assertTrue(judged.next().toString().contains("restore main from"), judged.shown());
             String[] line = {"--cluster", C, "--etcd", "main", "--set", "s1", "--yes"};
             Harness.Ran restored = harness.restoreVolume(line);
             restored.mustEnd("done", 0);

@@ -85,9 +85,7 @@ class RestartAfterRetagTest {
     @Test
     void a_renamed_member_of_the_other_etcd_cluster_is_only_restarted() {
         List<String> steps = stepsAfterRepair(tag(misled(), "main", "b", "main", "x/a,b,c"));
-        assertEquals(
-                List.of("restart_etcd " + NODE_B, "snapshot-all", STOP_EVENTS),
-                steps.subList(0, 3));
+        assertEquals(List.of("restart_etcd " + NODE_B, STOP_EVENTS), steps);
     }
 
     @Test
@@ -97,10 +95,8 @@ class RestartAfterRetagTest {
     }
 
     @Test
-    void a_stop_of_an_etcd_cluster_that_was_not_selected_leads_to_a_check_of_all() {
-        assertEquals(
-                List.of(STOP_EVENTS, "verify-quorum-volumes"),
-                stepsAfterRepair(misled(), "--etcd", "main"));
+    void an_etcd_cluster_that_was_not_selected_is_stopped_too() {
+        assertEquals(List.of(STOP_EVENTS), stepsAfterRepair(misled(), "--etcd", "main"));
     }
 
     @Test

@@ -66,7 +66,7 @@ public class SpareVolumeTest {
     @Test
     void the_next_step_names_the_copy_and_not_the_original() {
         try (RestoreFixture account = RestoreFixture.start(withCopy())) {
-            String next = account.verify().next().get(1);
+            String next = account.verify().next().getFirst();
             assertTrue(
                     next.contains("fix-tags --cluster " + C + " --volume " + COPY + " --retire"),
                     next);

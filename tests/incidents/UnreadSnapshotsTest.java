@@ -107,7 +107,7 @@ class UnreadSnapshotsTest {
             Harness.Ran ran =
                     denying(cloud, List.of(TruthTable.vol("events", "a"))).verify("--inspect");
             assertTrue(ran.texts("problems", "code").contains("DATA_UNREAD"), ran.shown());
-            assertTrue(ran.next().get(0).contains("stop_etcd"), ran.shown());
+            assertTrue(ran.next().getFirst().contains("restore main from"), ran.shown());
         }
     }
 
@@ -142,44 +142,8 @@ class UnreadSnapshotsTest {
     void volumes_without_a_snapshot_are_read_before_etcd_is_stopped() {
         try (Cloud cloud = Cloud.start(recreated(), RestoreFixture.quick())) {
             List<String> next = Harness.in(cloud).verify("--inspect").next();
-            assertTrue(next.get(0).contains("snapshot-all"), next::toString);
-            assertTrue(
-                    next.get(1).matches(".*verify-quorum-volumes.* --inspect.*"), next::toString);
+            assertTrue(next.get(0).contains("Read the volumes"), next::toString);
         }
-    }
-
-    @Test
-    void the_command_to_re_run_has_the_options_that_were_used_or_are_needed() {
-        try (Cloud cloud = Cloud.start(recreated(), RestoreFixture.quick())) {
-            Harness harness = Harness.in(cloud).onTerminal();
-            String verify = "verify-quorum-volumes --cluster " + Worlds.CLUSTER;
-            String needed = recheck(harness.verify());
-            assertTrue(needed.contains(verify + " --inspect --region"), needed);
-
-            harness.snapshotAll("--set", "s2");
-            String[] options = {
-                "--cluster", Worlds.CLUSTER, "--inspect", "--state-store", "s3://state"
-            };
-            for (Harness.Ran ran :
-                    List.of(harness.verify(options), harness.restoreVolume(options))) {
-                assertTrue(
-                        recheck(ran).contains(verify + " --inspect --state-store s3://state"),
-                        ran.shown());
-            }
-        }
-        try (Cloud cloud = Cloud.start(Worlds.named("one-volume-gone"))) {
-            String plain = recheck(Harness.in(cloud).onTerminal().verify());
-            assertTrue(
-                    plain.contains("verify-quorum-volumes") && !plain.contains("--inspect"), plain);
-        }
-    }
-
-    private static String recheck(Harness.Ran ran) {
-        return ran.out()
-                .lines()
-                .filter(line -> line.contains("After each step"))
-                .findFirst()
-                .orElse("");
     }
 
     @Test
@@ -190,7 +154,7 @@ class UnreadSnapshotsTest {
         }
         try (Cloud cloud = Cloud.start(world)) {
             List<String> next = Harness.in(cloud).verify("--inspect").next();
-            assertTrue(next.get(0).contains("snapshot-all"), next::toString);
+            assertTrue(next.get(0).contains("Read the volumes"), next::toString);
         }
     }
 }

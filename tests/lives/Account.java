@@ -54,6 +54,9 @@ final class Account {
     /** Whether a command plans again before each change, as StepGuard does. That is slow. */
     boolean isRechecked;
 
+    /** The snapshot set of the latest plan of restore-volume, as its report names it. */
+    String plannedSet = "";
+
     /** EC2 promises no order in which it describes volumes. */
     boolean isReversed;
 

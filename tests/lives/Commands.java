@@ -33,11 +33,11 @@ import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
 
-import steps.CommandStep;
-import steps.NodeStep;
-import steps.QuestionStep;
-import steps.RecoveryPlanner;
+import steps.NextStep;
+import steps.RestartAfterRetag;
+import steps.Section;
 import steps.Step;
+import steps.StopFirst;
 
 import support.AllFindings;
 
@@ -82,7 +82,9 @@ final class Commands {
     private final Set<String> etcds = new TreeSet<>();
     private final List<Problem> problems = new ArrayList<>();
     private int left;
-    private boolean isAnyRefuted;
+
+    /** Whether the command only shows its plan, as under check_plan. */
+    private boolean isCheck;
 
     private boolean isSecondStage;
 
@@ -105,8 +107,20 @@ final class Commands {
     }
 
     static Answer run(Account account, String line, int changes) {
+        return run(account, line, changes, false);
+    }
+
+    /**
+     * As check_plan. Its refusal is empty if the command has a plan, now or once etcd is stopped.
+     */
+    static Answer check(Account account, String line) {
+        return run(account, line, 0, true);
+    }
+
+    private static Answer run(Account account, String line, int changes, boolean isCheck) {
         List<String> words = List.of(line.replace("'", "").split(" "));
         Commands command = new Commands(account, words.subList(2, words.size()), changes);
+        command.isCheck = isCheck;
         return switch (words.get(1)) {
             case "verify-quorum-volumes" -> command.verify();
             case "snapshot-all" -> command.snapshotAll();
@@ -364,9 +378,7 @@ final class Commands {
         Map<String, Content> contents = new HashMap<>();
         able.forEach(s -> contents.put(s.id(), content(Content.Kind.SOUND, s.data())));
         String token = able.isEmpty() ? "" : able.get(0).data().token();
-        SetProof proof = new SetProof(true, newestFirst, against, token, contents).of(set);
-        isAnyRefuted |= proof.refutes(set);
-        return proof;
+        return new SetProof(true, newestFirst, against, token, contents).of(set);
     }
 
     /** Of the copies of one member's volume, that with the newest log. */
@@ -385,13 +397,6 @@ final class Commands {
             }
         }
         return newest;
-    }
-
-    /** A command reads only the set that it is to restore, unless that is useless. */
-    private SetProof known(SnapshotSet set) {
-        return isAnyRefuted || set.set().equals(options.get("--set"))
-                ? proof(set)
-                : SetProof.UNREAD;
     }
 
     private static Problem error(ReportCode code, String resource) {
@@ -413,7 +418,7 @@ final class Commands {
             boolean isUntold = etcd.anew() == EtcdCluster.Anew.UNTOLD;
             verdicts.put(etcd.etcd(), isUntold ? "made anew" : etcd.verdict().word());
         }
-        return new Answer(verdicts, wayHome(facts, List.of()), said(), "");
+        return new Answer(verdicts, next(facts, List.of()), said(), "");
     }
 
     private Answer snapshotAll() {
@@ -448,7 +453,7 @@ final class Commands {
                 Optional.ofNullable(options.get("--member"))
                         .map(member -> new TagFixes.ByHand(volume, options.get("--etcd"), member));
         TagFixes fixes = new Proposals(facts, C, sets).fixes(etcds, byHand);
-        if (fixes.refusals().isEmpty()) {
+        if (fixes.proposal().refusals().isEmpty()) {
             problems.addAll(fixes.revealedWarnings());
         }
         return carryOut(fixes.proposal(), now -> fixes.at(now).proposal());
@@ -485,6 +490,7 @@ final class Commands {
                         : first.ofNewest(etcds, stage);
         Optional<String> proposed = proposal.restore().map(it -> OwnTags.sourceOf(it.id()));
         String set = options.getOrDefault("--set", proposed.orElse(""));
+        account.plannedSet = set;
         problems.addAll(first.givenUp(set));
         Set<String> named = new TreeSet<>();
         List<String> words = proposal.words();
@@ -518,6 +524,9 @@ final class Commands {
      * @param planner what the same command proposes at a later look
      */
     private Answer carryOut(Proposal proposal, Function<Facts, Proposal> planner) {
+        if (isCheck) {
+            return checked(proposal, planner);
+        }
         Facts first = proposal.facts();
         replan =
                 () ->
@@ -541,6 +550,24 @@ final class Commands {
             problems.addAll(restore.startOrder());
         }
         return make(proposal.plan().open(proposal.facts()), news);
+    }
+
+    /**
+     * The next lines are the zones of the new volumes, by etcd cluster, as read_plan reads them.
+     */
+    private Answer checked(Proposal proposal, Function<Facts, Proposal> planner) {
+        Optional<StopFirst> stop = StopFirst.of(proposal, planner).filter(StopFirst::helps);
+        if (!proposal.wouldChange() && stop.isEmpty()) {
+            problems.addAll(proposal.refusals());
+            String code =
+                    proposal.refusals().stream().map(Problem::code).findFirst().orElse("no plan");
+            return new Answer(Map.of(), List.of(), said(), code);
+        }
+        List<String> zones = new ArrayList<>();
+        proposal.restore().stream()
+                .flatMap(restore -> restore.newVolumes().entrySet().stream())
+                .forEach(each -> zones.add(each.getKey() + " " + each.getValue().spec().zone()));
+        return new Answer(Map.of(), zones, said(), "");
     }
 
     private Answer make(List<PlannedChange> changes, Map<String, NewVolume> news) {
@@ -580,7 +607,7 @@ final class Commands {
                 mustNotRefuseItself(rest);
             }
         }
-        List<String> way = wayHome(facts(), changes);
+        List<String> way = next(facts(), changes);
         return way.isEmpty() ? done() : new Answer(Map.of(), way, said(), "");
     }
 
@@ -599,36 +626,27 @@ final class Commands {
     }
 
     /** What is printed as the next line, also after a command that was a step or was refused. */
-    private List<String> wayHome(Facts facts, List<PlannedChange> done) {
-        List<String> lines = new ArrayList<>();
-        for (Step step :
-                RecoveryPlanner.plan(
-                                new steps.PlanningState(
-                                        facts,
-                                        C,
-                                        etcds,
-                                        Optional.empty(),
-                                        options.containsKey("--inspect"),
-                                        this::known,
-                                        Map.of(),
-                                        account.now),
-                                done,
-                                1)
-                        .steps()) {
-            if (step instanceof CommandStep command) {
-                lines.add("./jbang " + String.join(" ", command.words()));
-            } else if (step instanceof NodeStep onNodes) {
-                lines.add(Shell.line(onNodes.etcds(), onNodes.words()));
-            } else if (step instanceof QuestionStep asked) {
-                lines.add(
-                        "# Read %s, %s: %s"
-                                .formatted(
-                                        asked.question().runbook(),
-                                        asked.question().heading(),
-                                        asked.does()));
-            }
+    private List<String> next(Facts facts, List<PlannedChange> done) {
+        QuorumJudgement judgement = new QuorumJudgement(new Clusters(facts), C, Optional.empty());
+        List<Step> steps = RestartAfterRetag.steps(done, judgement.ledger(), account.now);
+        if (steps.isEmpty()) {
+            Proposals.Options given =
+                    new Proposals.Options(
+                            Optional.empty(), VolumeSpec.Wish.NONE, Set.of(), this::proof);
+            NextStep next = new NextStep(judgement, etcds, given, options.containsKey("--inspect"));
+            steps = next.find().stream().toList();
         }
-        return lines;
+        return steps.stream().map(Commands::line).toList();
+    }
+
+    private static String line(Step step) {
+        return switch (step) {
+            case Step.Command command -> "./jbang " + String.join(" ", command.words());
+            case Step.OnNodes call -> Shell.line(List.copyOf(call.etcds()), call.words());
+            case Step.Read(Section section, String does, _) ->
+                    "# Read %s, %s: %s".formatted(section.runbook(), section.heading(), does);
+            case Step.Wait _ -> throw new IllegalStateException("no snapshot is pending");
+        };
     }
 
     private Answer done() {
@@ -641,9 +659,9 @@ final class Commands {
 
     private Answer refused(Proposal proposal) {
         problems.addAll(proposal.refusals());
-        isAnyRefuted |= options.containsKey("--set");
+
         String code = proposal.refusals().get(0).code();
-        return new Answer(Map.of(), wayHome(proposal.facts(), List.of()), said(), code);
+        return new Answer(Map.of(), next(proposal.facts(), List.of()), said(), code);
     }
 
     private Set<String> said() {

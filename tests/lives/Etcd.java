@@ -267,6 +267,21 @@ final class Etcd {
         return wanted >= 3 && idle.size() == 1 && join(account, idle.get(0));
     }
 
+    /**
+     * As remove_lost_member: etcd-manager adds a member with an empty volume once it is removed.
+     */
+    void removeLostMember(Account account) {
+        List<Volume> empty = mounted(account);
+        empty.removeIf(volume -> volume.data != null);
+        if (serves() && empty.size() == 1) {
+            String member = mount(account, empty.getFirst()).member();
+            if (leader(account).members().containsKey(member)
+                    && !serving(account).contains(member)) {
+                change(account, leader(account).without(member));
+            }
+        }
+    }
+
     private boolean join(Account account, Volume volume) {
         String member = mount(account, volume).member();
         int id = account.number();

@@ -16,6 +16,8 @@ import practice.Cloud;
 import practice.World;
 import practice.Worlds;
 
+import steps.Section;
+
 import support.Checkout;
 import support.Harness;
 import support.RestoreFixture;
@@ -106,11 +108,7 @@ class FollowedStepsTest {
         try (RestoreFixture account = RestoreFixture.start(world)) {
             List<String> pasted = follow(account);
             String last = pasted.isEmpty() ? "" : pasted.get(pasted.size() - 1);
-            if (pasted.indexOf(last) < pasted.size() - 1) {
-                return; // Only the data could tell, and there is none here.
-            }
-            if (!last.startsWith("# ")) {
-                assertEquals("healthy", account.verify().outcome(), String.join("\n", pasted));
+            if (account.verify().outcome().equals("healthy")) {
                 return;
             }
             Matcher page = PAGE.matcher(last);
@@ -146,14 +144,15 @@ class FollowedStepsTest {
                             .json()
                             .get("way")
                             .findValuesAsString("line");
-            // Only the WALs can show that the order does not matter, so the steps end there.
-            String last = way.get(way.size() - 1);
-            assertTrue(last.startsWith(VERIFY + " ") && last.contains(" --inspect"), last);
-            assertFalse(way.toString().contains("start_"), way::toString);
+            // Only the WALs can show that the order does not matter.
+            assertEquals(1, way.size(), way::toString);
+            assertTrue(way.getFirst().contains(Section.READ_VOLUMES.heading()), way::toString);
         }
     }
 
-    /** The lines, until the cluster is healthy or a line names a page. */
+    /**
+     * The lines, until the cluster is healthy or a line names a page that needs a person or data.
+     */
     private static List<String> follow(RestoreFixture account) {
         List<String> pasted = new ArrayList<>();
         Harness.Ran ran = run(account.harness(), VERIFY);
@@ -161,26 +160,67 @@ class FollowedStepsTest {
             String before = String.join("\n", pasted);
             assertTrue(pasted.size() < MOST_LINES, "not home after\n" + before);
             assertFalse(ran.next().isEmpty(), "no line after\n" + before + "\n" + ran.shown());
-            String line = ran.next().get(0);
-            if (line.equals(ran.json().path("undo").path(0).asString())) {
-                ran = run(account.harness(), VERIFY); // No step is left, only the undo command.
-                continue;
-            }
-            boolean isReadBefore = line.contains(" --inspect") && pasted.contains(line);
+            String line = ran.next().getFirst();
             pasted.add(line);
-            if (line.startsWith("# ") || isReadBefore && line.contains("verify-quorum-volumes")) {
-                return pasted;
-            }
-            Matcher onNodes = ON_NODES.matcher(line);
-            if (onNodes.matches()) {
-                List<String> etcds = words(onNodes.group(1) == null ? "main" : onNodes.group(1));
-                new NodeCommands(account.ec2(), Worlds.CLUSTER)
-                        .run(onNodes.group(2), etcds, words(onNodes.group(3)));
+            if (runsOnNodes(account, line)) {
+                line = VERIFY;
+            } else if (line.startsWith("# ")) {
+                if (!followSection(account, line)) {
+                    return pasted;
+                }
                 line = VERIFY;
             }
             ran = run(account.harness(), line);
         }
         return pasted;
+    }
+
+    /** Returns false if it needs a person, or the data. */
+    private static boolean followSection(RestoreFixture account, String line) {
+        String found = line.substring(line.indexOf(": "));
+        List<String> etcds = Runbooks.all(Runbooks.ETCD, found);
+        NodeCommands nodes = nodes(account);
+        String restore =
+                "./jbang restore-volume --cluster "
+                        + Worlds.CLUSTER
+                        + " --etcd "
+                        + String.join(",", etcds);
+        switch (Runbooks.procedureOf(line).orElse(Section.READ_VOLUMES)) {
+            case RESTORE -> {
+                nodes.run("stop_etcd", etcds, nodes.running());
+                apply(account, restore);
+            }
+            case REPLACE_MEMBER ->
+                    apply(account, restore + " --empty --member " + words(found).get(2));
+            case START_QUORUM, START_ALL -> nodes.run("start_all", etcds, nodes.running());
+            case START_NODES -> nodes.run("start_nodes", etcds, Runbooks.all(Runbooks.ZONE, found));
+            case DETACH_UNUSED ->
+                    nodes.run("detach_unused", etcds, Runbooks.all(Runbooks.NODE, found));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void apply(RestoreFixture account, String command) {
+        run(account.harness(), command).next().forEach(line -> runsOnNodes(account, line));
+        String apply = run(account.harness(), command).mustEnd("planned", 0).next().getFirst();
+        run(account.harness(), apply).mustEnd("done", 0);
+    }
+
+    /** Runs the line if it calls a shell function. */
+    private static boolean runsOnNodes(RestoreFixture account, String line) {
+        Matcher call = ON_NODES.matcher(line);
+        if (call.matches()) {
+            List<String> etcds = words(call.group(1) == null ? "main" : call.group(1));
+            nodes(account).run(call.group(2), etcds, words(call.group(3)));
+        }
+        return call.matches();
+    }
+
+    private static NodeCommands nodes(RestoreFixture account) {
+        return new NodeCommands(account.ec2(), Worlds.CLUSTER);
     }
 
     private static List<String> words(String text) {

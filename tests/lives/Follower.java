@@ -1,10 +1,13 @@
 package lives;
 
+import steps.Section;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,9 +22,6 @@ final class Follower {
 
     /** With these codes a report says that writes are given up. */
     private static final Set<String> GIVEN_UP = Set.of("OVERRIDDEN", "GIVEN_UP");
-
-    private static final Set<String> OF_DATA =
-            Set.of("NO_FILE_SYSTEM", "MEMBERS_MIXED", "MEMBER_REPLACED", "DUPLICATE_MEMBER");
 
     private final Life life;
     private final Account account;
@@ -72,51 +72,54 @@ final class Follower {
     }
 
     private void pasteAll(String first) {
+        Runbooks runbooks = new Runbooks(life, this::take);
         String line = first;
         for (int n = 0; n < MOST_LINES; n++) {
-            Answer answer = paste(line);
-            if (n > 0 && isRefusedForeseeably(line, answer)) {
-                life.wrong.add("refused: " + general(line) + ", " + answer.refusal());
-            }
-            if (line.startsWith(Commands.VERIFY)) {
-                List<String> wrong = new Restart(account).against(account, answer);
-                life.wrong.addAll(wrong);
-                if (answer.isHealthy() && answer.next().isEmpty()) {
-                    arrive();
-                    return;
-                }
-            }
-            account.pass(life.pause);
-            mustHaveLostNothing();
-            if (answer.next().isEmpty() && n == 0 && !line.equals(Commands.VERIFY)) {
-                line = Commands.VERIFY; // What was typed is refused, since nothing is wrong.
-                continue;
-            }
-            if (answer.next().isEmpty()) {
-                life.fail("next: no line at all, " + answer.verdicts().values());
-                return;
-            }
-            line = answer.next().get(0);
-            if (!line.startsWith(Commands.VERIFY)
-                    && pasted.merge(line + shown(), 1, Integer::sum) > 3) {
+            boolean onlyReads =
+                    line.startsWith(Commands.VERIFY)
+                            || line.contains(Section.READ_VOLUMES.heading());
+            if (!onlyReads && pasted.merge(line + shown(), 1, Integer::sum) > 3) {
                 stay(line);
                 return;
             }
             if (line.startsWith("# ")) {
                 life.story.add(line);
-                decide(line);
+                Optional<Section> procedure = Runbooks.procedureOf(line);
+                if (procedure.isEmpty()) {
+                    decide(line);
+                    return;
+                }
+                line = runbooks.follow(procedure.get(), line);
+                continue;
+            }
+            Answer answer = take(line);
+            if (n > 0 && isRefusedForeseeably(answer)) {
+                life.wrong.add("refused: " + general(line) + ", " + answer.refusal());
+            }
+            boolean isCheck = line.startsWith(Commands.VERIFY);
+            if (isCheck && answer.next().isEmpty()) {
+                arrive(answer);
                 return;
             }
+            line = answer.next().isEmpty() ? Commands.VERIFY : answer.next().getFirst();
         }
         life.fail("next: no end, " + general(line));
     }
 
-    /** What the snapshots of a set hold is first seen by the command that is to restore it. */
-    private boolean isRefusedForeseeably(String line, Answer answer) {
+    private Answer take(String line) {
+        Answer answer = paste(line);
+        if (line.startsWith(Commands.VERIFY)) {
+            life.wrong.addAll(new Restart(account).against(account, answer));
+        }
+        account.pass(life.pause);
+        mustHaveLostNothing();
+        return answer;
+    }
+
+    private boolean isRefusedForeseeably(Answer answer) {
         boolean isRefused = !answer.refusal().isEmpty() && !answer.refusal().equals("killed");
-        boolean isByData = line.contains("--set") && !Collections.disjoint(answer.said(), OF_DATA);
         boolean hasLostAccess = account.isReadDenied && life.reads == Reads.SOMETIMES_DENIED;
-        return isRefused && !isByData && !hasLostAccess;
+        return isRefused && !hasLostAccess;
     }
 
     /** A line may be needed once more where volumes have changed since. */
@@ -136,9 +139,9 @@ final class Follower {
         for (Group group : account.groups.values()) {
             isZoneLost |= group.isZoneLost && line.contains(group.zone);
         }
-        if (line.contains("start_nodes") && isZoneLost) {
+        if (line.contains(Section.START_NODES.heading()) && isZoneLost) {
             life.end = "no node can start in a zone that is lost";
-        } else if (line.contains("start_nodes") && runsEveryNode(line)) {
+        } else if (line.contains(Section.START_NODES.heading()) && runsEveryNode(line)) {
             decide(Shell.NO_GROUP); // The function says so.
         } else {
             life.fail("next: again and again " + general(line));
@@ -161,8 +164,9 @@ final class Follower {
         if (Shell.is(line)) {
             life.story.add("> " + line);
             String printed = Shell.run(account, line);
-            List<String> next = List.of(printed.isEmpty() ? Commands.VERIFY : printed);
-            return new Answer(Map.of(), next, Set.of(), "");
+            boolean isSection = printed.startsWith("# ");
+            List<String> next = List.of(isSection ? printed : Commands.VERIFY);
+            return new Answer(Map.of(), next, Set.of(), printed);
         }
         if (!line.startsWith("./jbang ")) {
             throw new Wrong("next: nobody knows this line, " + general(line));
@@ -189,7 +193,11 @@ final class Follower {
         return answer;
     }
 
-    private void arrive() {
+    private void arrive(Answer check) {
+        if (!check.isHealthy()) {
+            life.fail("next: no line at all, " + check.verdicts().values());
+            return;
+        }
         account.pass(Duration.ofMinutes(10));
         mustHaveLostNothing();
         life.end = HOME;
@@ -205,12 +213,8 @@ final class Follower {
 
     private void decide(String line) {
         // That kops has deleted or moved a group is nowhere in EC2.
-        boolean isByGroups = line.equals(Shell.NO_GROUP);
-        if (!isByGroups && new Way(account).isOpen()) {
-            life.fail("page: " + general(line));
-        } else {
-            life.end = "decision: " + general(line);
-        }
+        life.wasAskedNeedlessly = !line.equals(Shell.NO_GROUP) && new Way(account).isOpen();
+        life.end = "decision: " + general(line);
     }
 
     /** The line without what is different in each life. */

@@ -124,6 +124,9 @@ final class HandRestoreTrial {
         } catch (Wrong fault) {
             life.fail(fault.getMessage());
         }
+        if (life.wasAskedNeedlessly && restore.slips().size() <= 1) {
+            life.wrong.add("page: " + life.end);
+        }
         List<String> ofFollower = life.wrong.stream().filter(it -> !it.matches("\\d: .*")).toList();
         ofFollower.forEach(life.wrong::remove);
         for (String fault : ofFollower) {

@@ -21,6 +21,9 @@ final class Life {
     /** Whether writes that stood somewhere were left behind, as a warning had said. */
     boolean hasLeftWrites;
 
+    /** Whether it ended in a decision, although commands alone could have healed the cluster. */
+    boolean wasAskedNeedlessly;
+
     /** How it ended; empty as long as it goes on. */
     String end = "";
 

@@ -12,6 +12,7 @@ public final class Lives {
     private final Map<String, List<Long>> ends = new TreeMap<>();
     private final Map<String, List<Long>> wrong = new TreeMap<>();
 
+    private final List<Long> asked = new ArrayList<>();
     private int warned;
 
     private final LongFunction<Plot> plots;
@@ -42,6 +43,9 @@ public final class Lives {
         }
         synchronized (this) {
             warned += life.hasLeftWrites ? 1 : 0;
+            if (life.wasAskedNeedlessly) {
+                asked.add(seed);
+            }
             ends.computeIfAbsent(life.end, end -> new ArrayList<>()).add(seed);
             life.wrong.forEach(k -> wrong.computeIfAbsent(k, kind -> new ArrayList<>()).add(seed));
         }
@@ -79,6 +83,13 @@ public final class Lives {
         List<String> stories = new ArrayList<>();
         ends.forEach((end, seeds) -> stories.add(story(end, seeds)));
         return stories;
+    }
+
+    /**
+     * The seeds of the lives that ended in a decision, although commands could have healed them.
+     */
+    List<Long> askedNeedlessly() {
+        return List.copyOf(asked);
     }
 
     /** In how many lives a warning named writes that were then left behind. */

@@ -35,7 +35,18 @@ class LivesTest {
     @Tag("ci")
     @Test
     void whoever_follows_the_lines_gets_home_or_to_a_decision_and_loses_nothing() {
-        assertEquals("", String.join("\n\n", Lives.from(0, 300).faults()));
+        Lives lives = Lives.from(0, 300);
+        assertEquals("", String.join("\n\n", lives.faults()));
+        assertTrue(lives.askedNeedlessly().size() <= 9, lives.askedNeedlessly()::toString);
+    }
+
+    /** After several mishaps a question is a correct end, and only their share is limited. */
+    @Tag("ci")
+    @Test
+    void after_one_mishap_nobody_is_asked_if_commands_can_heal_the_cluster() {
+        Lives lives = Lives.from(FIRST, LIVES * 2, seed -> Plot.of(seed).withOneMishap());
+        assertEquals(List.of(), lives.unacceptable());
+        assertEquals(List.of(), lives.askedNeedlessly());
     }
 
     /** Unlike a person, recover takes the next step at once. */
@@ -80,7 +91,7 @@ class LivesTest {
         List<String> faults = new ArrayList<>();
         for (long seed = 0; seed < LIVES / 2; seed++) {
             Life life = Life.of(Plot.of(seed).with(reads));
-            if (life.wrong.stream().anyMatch(kind -> !kind.matches("(page|verdict): .*"))) {
+            if (life.wrong.stream().anyMatch(kind -> !kind.matches("verdict:.*"))) {
                 faults.add(seed + " " + life.wrong + "\n  " + String.join("\n  ", life.story));
             }
         }
@@ -141,11 +152,11 @@ class LivesTest {
                     1007276 | home     | two of five members come back empty at once
                     1002093 | home     | the same, and there is no set
                     1002100 | home     | two of five members are gone, and only their names tell their zones
-                    1000127 | home     | somebody looks into a copy on another machine
+                    1000127 | decision | somebody looks into a copy on another machine
                     1003086 | home     | a volume without tags was left in a zone without a node
                     1012961 | home     | a member and a removed one have swapped tags
                     1002994 | home     | tag and Name of one volume disagree, and the data tells
-                    1024100 | home     | the tag of the only survivor is mistyped
+                    1024100 | decision | the tag of the only survivor is mistyped
                     1007570 | home     | nodes are stopped beside what removed members have left
                     1029001 | home     | right tags show that the node of another member has moved
                     1024323 | home     | the missing member once rejoined on an empty volume
@@ -156,9 +167,9 @@ class LivesTest {
                     1128128 | decision | a mistyped survivor was left in another zone
                     1119594 | home     | a copy is older than a snapshot of its original
                     1128604 | home     | only the data shows volumes that snapshot-all does not see
-                    1127846 | home     | a volume that was made empty has lost a tag
+                    1127846 | decision | a volume that was made empty has lost a tag
                     1029241 | decision | a stopped node holds newer data than the volume with the tags
-                    1121449 | home     | a restore from S3 took the volume of a removed member
+                    1121449 | decision | a restore from S3 took the volume of a removed member
                     2460    | decision | a quorum serves, and its tags say that it is lost
                     1022752 | home     | a node has read a mistyped member name
                     2008852 | home     | a survivor that came from the set still runs
@@ -172,7 +183,7 @@ class LivesTest {
                     3003762 | home     | the data of a quorum tells who the members are
                     3003233 | home     | restored members have served, and all their nodes are gone
                     3013195 | home     | nodes take their volumes as soon as these have tags
-                    3018554 | home     | one node was stopped, and another one has read a wrong name
+                    3018554 | decision | one node was stopped, and another one has read a wrong name
                     3019750 | home     | nodes hold former volumes beside clones without tags
                     3006668 | home     | the originals of restored volumes come back from the Recycle Bin
                     3006044 | decision | a restored volume has a shorter log than the one that was given up
@@ -180,7 +191,7 @@ class LivesTest {
                     3016452 | decision | a node has gone on with an old clone, and lost it again
                     3004637 | decision | Terraform gives tags back to volumes that were given up
                     3004228 | decision | the same, and a zone is lost
-                    3001259 | home     | nodes have only just taken blank volumes without tags
+                    3001259 | decision | nodes have only just taken blank volumes without tags
                     3002384 | home     | a blank volume with the tags of a member is on another machine
                     3017012 | home     | a clone with tags is in another zone than its member
                     3011915 | home     | a copy is left, and the set has newer data of its original
@@ -190,7 +201,7 @@ class LivesTest {
                     5008880 | decision | a volume has been blank for weeks
                     3011453 | home     | a node runs a volume of the cluster that was there before
                     3002909 | home     | one of two running members is blank
-                    3005953 | home     | what a removed member has left is in error
+                    3005953 | decision | what a removed member has left is in error
                     5023271 | home     | a member of events has moved to a node that main lacks
                     5028069 | decision | blank volumes on nodes have lost their etcd tags
                     3008454 | home     | the etcd tag is lost, and the Name ends with a blank
@@ -198,15 +209,15 @@ class LivesTest {
                     5031147 | home     | the only volume that is left is a clone in another zone
                     7002741 | home     | the newest data is on a clone that another machine holds
                     7058091 | home     | the only data that is newer than the set is on retired volumes
-                    7022946 | home     | a node runs an old copy beside the clone with the data, and another node waits
+                    7022946 | decision | a node runs an old copy beside the clone with the data, and another node waits
                     7025824 | home     | the same, and only a tag is missing for a quorum
                     7041915 | home     | two nodes run copies of one member
                     7060939 | home     | a node has gone on with a copy, and no quorum serves
                     7082942 | home     | a set of another tool has another name for one etcd cluster
                     7000168 | home     | a zone has fewer nodes than members in the set
                     3001103 | zone     | the newest log is of a member without a node
-                    7014198 | home     | a quorum fills a blank volume without tags
-                    7071093 | home     | the node that seems to wait runs a volume without tags
+                    7014198 | decision | a quorum fills a blank volume without tags
+                    7071093 | decision | the node that seems to wait runs a volume without tags
                     7020700 | home     | an old clone in another zone is all that is left
                     7002865 | home     | a node holds a clone, and runs another member
                     7004170 | home     | nodes of one zone take two empty volumes at once
@@ -224,18 +235,15 @@ class LivesTest {
                     10001279 | decision | the role of the nodes cannot attach what a removed member left
                     10090038 | home     | an old copy has the tags, and its source is free without any
                     10004847 | home     | a node has left a clone for the volume with the newer log
-                    10007487 | home     | a copy by CopyVolumes must not start first
-                    7039171 | home     | a node runs a copy, whose source was saved once more and is gone
+                    10007487 | decision | a copy by CopyVolumes must not start first
                     10000666 | home     | a group has moved, and one member of the old zone has no volume to lose
-                    10008453 | home     | a group has moved, and its old zone still has nodes
+                    10008453 | decision | a group has moved, and its old zone still has nodes
                     10018318 | home     | two groups have left the only zone
-                    10019114 | home     | a volume is restored for a node that waits in another zone
+                    10019114 | decision | a volume is restored for a node that waits in another zone
                     10032781 | home     | the newest data has no tags, and is on another machine
                     10010203 | home     | a rollback is killed, and a node goes on with the new volume
                     11008949 | home     | a volume that a restore made empty has lost a tag
-                    10002522 | home     | a volume in a zone without nodes has another member's tags
-                    10014572 | decision | the member of the survivor was made anew before the set
-                    10001266 | decision | one snapshot of a set has dropped the member of another one
+                    10014572 | home     | the member of the survivor was made anew before the set
                     10052267 | home     | a node holds a blank volume of a member that another node runs
                     7003444 | home     | the newest set is too small for a quorum
                     10000938 | home     | a set has a volume and its idle clone in another zone
@@ -244,16 +252,15 @@ class LivesTest {
                     10069314 | decision | a copy without tags is from before members were added
                     10021793 | decision | no node waits for a volume that has lost its tags
                     10043683 | home     | a blank volume without its etcd tag was saved too early
-                    10052752 | decision | two sets are refused by their data
-                    12034795 | home     | the only survivor is in a zone that its node has left
+                    12034795 | decision | the only survivor is in a zone that its node has left
                     12046690 | home     | a restored member is needed, and the survivor is in error
                     12002323 | home     | a restore is killed that has retired a volume in error
                     12070004 | decision | a backup was restored to what a removed member had left
                     12010867 | zone     | a zone is lost, and its member's tag is on another node
-                    12013336 | home     | a node has only just taken a blank duplicate of a member that runs
+                    12013336 | decision | a node has only just taken a blank duplicate of a member that runs
                     12026140 | home     | a node runs a clone of the cluster that was there before
                     12005431 | home     | two nodes hold different lists, and the data bears one out
-                    12017927 | home     | a volume that was left behind has an older list
+                    12017927 | decision | a volume that was left behind has an older list
                     12073450 | home     | no quorum counts, and the node that seems to wait is taken
                     10040533 | decision | the newest data is on a clone of a clone that is gone
                     12046757 | decision | the newest data is in a snapshot of a volume in error
@@ -269,15 +276,17 @@ class LivesTest {
                     14096532 | decision | the volumes of two clusters have lost their etcd tags
                     12004122 | home     | a rollback is killed, and the old volumes were blank
                     15028923 | decision | a rollback is killed, and the only member has served since
-                    17089487 | decision | a rollback is killed, a quorum serves on, and then loses a member
+                    17089487 | home     | a rollback is killed, a quorum serves on, and then loses a member
                     14024990 | home     | only one of two etcd clusters can be rolled back
-                    14044786 | home     | a restore is killed, and kops makes volumes for retired ones
+                    14044786 | decision | a restore is killed, and kops makes volumes for retired ones
                     14096317 | home     | a set was taken with swapped tags, and one of the volumes is free
                     14018389 | home     | only stopped nodes show which tags they look for
                     14017879 | home     | the only member has lost its tags beside its copy
                     16057756 | home     | the later one of two copies has no tags
+                    19342 | decision | the only member was restored, and then its group has moved
+                    8751 | home     | members were removed, and the last set is of another tool
+                    9606 | home     | another tool has saved the only member after a set with its clone
                     12090054 | home     | a volume that was left behind has the tag of a removed member
-                    15015907 | home     | Terraform tags what was given up, and our own tags are lost
                     """)
     void a_rare_life_ends_as_it_should(long seed, String end, String what) {
         Lives life = Lives.from(seed, 1);
@@ -307,6 +316,11 @@ class LivesTest {
                     17096733 | the same, and all volumes lack a tag
                     14000914 | members are on both sides of a restore, each with one volume
                     1029861 | a newer snapshot of another tool is in no set
+                    7039171 | a node runs a copy, whose source was saved once more and is gone
+                    10002522 | a volume in a zone without nodes has another member's tags
+                    10001266 | one snapshot of a set has dropped the member of another one
+                    10052752 | two sets are refused by their data
+                    15015907 | Terraform tags what was given up, and our own tags are lost
                     18001121 | a node ran a clone from another zone, and its own member's WAL has diverged
                     """)
     void a_wrong_verdict_leads_to_no_loss_and_in_no_circle(long seed, String what) {
@@ -317,24 +331,6 @@ class LivesTest {
         }
     }
 
-    /** In these lives a command could still help. The question is asked before anything is lost. */
-    @Tag("slow")
-    @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    10005846 | start_all       | the only member has a clone left, and a snapshot with more
-                    7082378  | events --set s1 | a clone in another zone is of the older one of two sets
-                    """)
-    void a_needless_question_leaves_no_write_behind(long seed, String harmful, String what) {
-        Lives life = Lives.from(seed, 1);
-        assertEquals(0, life.warned(), what);
-        for (String fault : life.faults()) {
-            assertTrue(fault.startsWith("page: ") && !fault.contains(harmful), fault);
-        }
-    }
-
     /** The data leaves a choice that the model could make. The operator is asked instead. */
     @Tag("slow")
     @ParameterizedTest(name = "{1}")
@@ -342,6 +338,8 @@ class LivesTest {
             delimiter = '|',
             textBlock =
                     """
+                    10005846 | the only member has a clone left, and a snapshot with more
+                    7082378 | a clone in another zone is of the older one of two sets
                     5029950 | a copy is left, and its original is in error
                     7040562 | the newest set is of an unused clone
                     10003304 | a set recorded the survivor as another member
@@ -354,6 +352,7 @@ class LivesTest {
         String story = what + ": " + life.wrong + "\n" + String.join("\n", life.story);
 
         assertFalse(life.hasLeftWrites, story);
-        assertTrue(life.wrong.stream().allMatch(kind -> kind.startsWith("page: ")), story);
+        assertTrue(life.wrong.isEmpty(), story);
+        assertTrue(life.end.startsWith("decision"), story);
     }
 }

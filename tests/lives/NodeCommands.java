@@ -41,6 +41,16 @@ final class NodeCommands {
         }
     }
 
+    List<String> running() {
+        return instances(
+                        filter("tag-key", "k8s.io/role/master"),
+                        filter("tag:KubernetesCluster", cluster),
+                        filter("instance-state-name", "running"))
+                .stream()
+                .map(Instance::instanceId)
+                .toList();
+    }
+
     private void stop(String etcd, List<String> nodes) {
         for (Volume volume : held(etcd)) {
             if (nodes.contains(volume.attachments().get(0).instanceId())) {

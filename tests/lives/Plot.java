@@ -61,6 +61,13 @@ record Plot(
         return new Plot(size, isTerraform, events, isFollowed, reads, other);
     }
 
+    /** The same life without any mishap but the first. */
+    Plot withOneMishap() {
+        List<Event> later = events.stream().filter(Vocabulary::isMishap).skip(1).toList();
+        List<Event> kept = events.stream().filter(event -> !later.contains(event)).toList();
+        return new Plot(size, isTerraform, kept, isFollowed, reads, pause);
+    }
+
     long mishaps() {
         return events.stream().filter(Vocabulary::isMishap).count();
     }

@@ -34,7 +34,7 @@ final class Shell {
     }
 
     /**
-     * @return the line that it prints for the user; empty where the next look tells how to go on
+     * @return why it refuses, or the runbook that it names; empty if it succeeds
      */
     static String run(Account account, String line) {
         int at = line.indexOf(START);
@@ -52,9 +52,19 @@ final class Shell {
                     etcds.forEach(etcd -> account.stopEtcd(node, etcd));
                 }
             }
-            case "start_etcd", "start_all" -> named(arguments).forEach(this::startEtcd);
+            case "start_etcd" -> named(arguments).forEach(this::startEtcd);
+            case "start_all" -> {
+                run("start_etcd", arguments);
+                account.pass(Duration.ofMinutes(1));
+                etcds.forEach(etcd -> account.etcds.get(etcd).removeLostMember(account));
+            }
             case "start_quorum" -> {
-                etcds.forEach(etcd -> checkQuorum(etcd, arguments));
+                for (String etcd : etcds) {
+                    String refusal = checkQuorum(etcd, arguments);
+                    if (!refusal.isEmpty()) {
+                        return refusal;
+                    }
+                }
                 run("start_etcd", arguments);
             }
             case "restart_etcd" ->
@@ -80,8 +90,8 @@ final class Shell {
         return "";
     }
 
-    /** As check_quorum: the named nodes and the other nodes with a volume must be a quorum. */
-    private void checkQuorum(String etcd, List<String> named) {
+    /** As check_quorum. Empty if it passes. */
+    private String checkQuorum(String etcd, List<String> named) {
         String key = "k8s.io/etcd/" + etcd;
         Set<String> nodes = new HashSet<>(named);
         List<Integer> sizes = new ArrayList<>();
@@ -96,9 +106,28 @@ final class Shell {
                 sizes.add(volume.tags.get(key).split(",").length);
             }
         }
-        if (!sizes.isEmpty() && nodes.size() <= Collections.min(sizes) / 2) {
-            throw new Wrong("refused: start_quorum, fewer nodes than a quorum");
+        if (sizes.isEmpty()) {
+            return "";
         }
+        int quorum = Collections.min(sizes) / 2 + 1;
+        List<Volume> owned =
+                account.volumes.values().stream()
+                        .filter(it -> it.tags.containsKey(key) && !it.state.equals("error"))
+                        .filter(it ->
+                                "owned"
+                                        .equals(
+                                                it.tags.get(
+                                                        "kubernetes.io/cluster/"
+                                                                + Account.CLUSTER)))
+                        .toList();
+        boolean isRace =
+                Math.min(named.size(), owned.size()) > Collections.max(sizes) / 2 + 1
+                        && owned.stream()
+                                .anyMatch(it -> it.node.isEmpty() && !it.snapshot.isEmpty());
+        if (isRace && !account.etcds.get(etcd).serves()) {
+            return "# Read runbooks/restore-troubleshooting.md, Members must start in order";
+        }
+        return nodes.size() < quorum ? "too few nodes" : "";
     }
 
     /** Where no etcd runs any more, the etcd-manager is ended, and looks for a volume anew. */

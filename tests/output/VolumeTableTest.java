@@ -10,6 +10,8 @@ import cluster.VolumeSummary;
 
 import org.junit.jupiter.api.Test;
 
+import support.Attached;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,7 +42,7 @@ class VolumeTableTest {
         Content data = new Content(Content.Kind.SOUND, "1", Optional.empty(), List.of(), 2, 90);
         VolumeSummary summary =
                 new VolumeSummary(
-                        volume.heldBy("i-a", "/dev/xvdu", NOW),
+                        Attached.to("i-a", volume, NOW),
                         "main",
                         "a",
                         Optional.of(data),

@@ -41,7 +41,8 @@ class ConsistentScreenTest {
                 String out = account.harness().verify("-o", output).out();
                 String headline = out.lines().findFirst().orElseThrow();
                 assertTrue(headline.contains("volumes fine, 0 of 3 nodes running"), out);
-                assertFalse(out.contains("Recovery steps"), out);
+                assertFalse(
+                        out.replaceAll("# Read .*A node is missing", "").contains("# Read "), out);
             }
         }
     }
@@ -92,7 +93,7 @@ class ConsistentScreenTest {
     void the_end_of_a_restore_shows_the_terraform_import_and_forbids_no_node_that_it_starts() {
         try (RestoreFixture account = account("quorum-lost")) {
             String out = restore(account, "--set night-1 --yes -o table").out();
-            assertTrue(out.contains("start_nodes eu-central-1a eu-central-1b eu-central-1c"), out);
+            assertTrue(out.contains("A node is missing"), out);
             assertFalse(out.replaceAll("\\s+", " ").contains("Do not start other members"), out);
             String line = "\n +terraform state rm \\S+ && terraform import \\S+ vol-\\w+\n";
             assertTrue(out.matches("(?s).*" + line + ".*"), out);

@@ -63,6 +63,7 @@ class PastedBlocksTest {
     @BeforeAll
     static void runEveryCommand() throws Exception {
         try (Cloud cloud = Cloud.start(Worlds.named("tags-wrong"), RestoreFixture.quick())) {
+            show("verify", Harness.in(cloud)::verify, "--page");
             show("fix", Harness.in(cloud)::fixTags, "--yes --page");
         }
         try (Cloud cloud = Cloud.start(Worlds.named("duplicate-volume"), RestoreFixture.quick())) {
@@ -76,7 +77,7 @@ class PastedBlocksTest {
     private static void restores() throws Exception {
         World lost = Worlds.named("quorum-lost");
         try (Cloud cloud = Cloud.start(lost, RestoreFixture.quick())) {
-            show("verify", Harness.in(cloud)::verify, "--page");
+
             show("restore", Harness.in(cloud)::restoreVolume, "--set night-1 --yes -v --page");
         }
         try (Cloud cloud = Cloud.start(Worlds.named("one-volume-gone"), RestoreFixture.quick())) {

@@ -141,11 +141,11 @@ class RecoveryPointTest {
     }
 
     @Test
-    void verify_shows_the_recovery_point_above_the_restore_command() {
+    void verify_shows_the_recovery_point_below_the_runbook() {
         try (RestoreFixture account = RestoreFixture.start(NO_SURVIVOR)) {
             String table = account.harness().verify("-o", "table").out();
             String point = "# Recovery point: " + TAKEN + ", \\d+ days ago\n";
-            String loss = "  # Data loss: All writes[^\n]*\n  ./jbang restore-volume ";
+            String loss = "  # Data loss: All writes[^\n]*\n";
             assertTrue(table.matches("(?s).*" + point + loss + ".*"), table);
             assertEquals("night-1", account.verify().json().at("/recovery/source").asString());
         }
@@ -184,7 +184,7 @@ class RecoveryPointTest {
             String table = flat(restore(account, options + " --yes -o table"));
             assertTrue(table.contains("etcd revision " + words), table);
             assertEquals(wentBack, table.contains("restart the API servers"), table);
-            assertTrue(table.contains("runbooks/after-a-restore.md"), table);
+            assertEquals(usesSnapshots, table.contains("runbooks/after-a-restore.md"), table);
         }
     }
 

@@ -130,8 +130,7 @@ class RefusalScreensTest {
         assertTrue(lines <= MOST_LINES, lines + " lines: " + shown);
         assertFalse(shown.contains("docs/codes.md") || shown.contains("not_reached"), shown);
         String lastBlock = shown.substring(shown.lastIndexOf("\n\n") + 2);
-        assertTrue(lastBlock.matches("(?s)(Next|Recovery steps)\n  \\S.*"), shown);
-        assertFalse(lastBlock.matches("(?s).*After each step[^\n]*\n"), shown);
+        assertTrue(lastBlock.matches("(?s)(Next|Or by hand)\n  \\S.*"), shown);
     }
 
     @Test

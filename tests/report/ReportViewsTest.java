@@ -76,38 +76,28 @@ class ReportViewsTest {
     void the_way_is_in_every_view() throws Exception {
         JsonNode json =
                 new ObjectMapper()
-                        .readTree(shown("json", report -> report.recovery().addSteps(WAY)));
+                        .readTree(shown("json", report -> WAY.forEach(report.recovery()::addStep)));
         assertEquals(
                 "[{\"line\":\"./jbang snapshot-all --cluster c\",\"does\":\"save what is left\","
                         + "\"takes_s\":40},{\"line\":\"./jbang fix-tags --cluster c --yes\","
                         + "\"does\":\"fix 2 tags\",\"takes_s\":61}]",
                 json.get("way").toString());
-        String table = shown("table", report -> report.recovery().addSteps(WAY));
+        String table = shown("table", report -> WAY.forEach(report.recovery()::addStep));
         String steps =
                 """
-                Recovery steps
-                  # 1. Save what is left, 40 s
+                Next
+                  # Save what is left
                   ./jbang snapshot-all --cluster c
-                  # 2. Fix 2 tags, 1 min
+                  # Fix 2 tags
                 """;
         assertTrue(table.contains(steps), table);
-        Shown command = new Shown(report -> report.recovery().addSteps(WAY));
+        Shown command = new Shown(report -> WAY.forEach(report.recovery()::addStep));
         run(command, "json");
         String above = command.page.substring(0, command.page.indexOf("</section>"));
         assertTrue(
                 above.contains(
                         "<code class=\"command\">./jbang snapshot-all <span class=\"id\">--cluster</span> c</code>"),
                 above);
-    }
-
-    @Test
-    void no_line_ends_between_a_time_and_its_unit() {
-        for (int length = 1; length < 130; length++) {
-            WayStep step =
-                    new WayStep("./jbang snapshot-all", "x".repeat(length), Duration.ofMinutes(2));
-            String table = shown("table", report -> report.recovery().addSteps(List.of(step)));
-            assertTrue(table.contains(" 2 min\n"), table);
-        }
     }
 
     @Test

@@ -93,7 +93,7 @@ class ScreenTest {
             String shown = ran.out().replaceAll(" --region \\S+ --endpoint-url \\S+", "");
             int rows = shown.lines().mapToInt(line -> 1 + (line.length() - 1) / COLUMNS).sum();
             assertTrue(rows < ROWS, rows + " rows:\n" + shown);
-            assertTrue(shown.contains("\n  ./jbang snapshot-all --cluster "), shown);
+            assertTrue(shown.contains("# Read runbooks/"), shown);
         }
     }
 

@@ -1,7 +1,6 @@
 package runbooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -65,7 +64,7 @@ class CheckBeforeStopTest {
                         .toList();
         RunbookPage.Block review = blocks.get(blocks.size() - 1);
 
-        assertTrue(review.text().matches("check_plan [^&;|]*"), review.text());
+        assertTrue(review.text().matches("(choose_set && )?check_plan [^&;|]*"), review.text());
         assertTrue(review.shown().toString().contains("Data loss"), review.shown().toString());
     }
 
@@ -73,7 +72,7 @@ class CheckBeforeStopTest {
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({
-        "manual-restore, SET= DISCARD=--discard-survivors, false, --set",
+        "manual-restore, SET= DISCARD=--discard-survivors, false, before the damage",
         "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
         "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
         "manual-restore, SET=s1 DISCARD=--discard-survivors, true, Goes back.",
@@ -85,9 +84,9 @@ class CheckBeforeStopTest {
         String step =
                 RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
                         .map(RunbookPage.Block::text)
-                        .filter(text -> text.startsWith("check_plan"))
+                        .filter(text -> text.contains("check_plan"))
                         .collect(Collectors.joining("\n"))
-                        .replaceFirst("(?s)sh runbooks/commands.sh stop_etcd.*", "echo STOPPED");
+                        .replaceFirst("(?s)each_etcd stop_etcd.*", "echo STOPPED");
         World world = RestoreFixture.withSet(Worlds.named("three-masters"));
         try (Cloud cloud = Cloud.start(world, RestoreFixture.quick().disks(NoDisks.unreadable()))) {
             Map<String, String> settings = new CommandRunner(cloud, world, Map.of()).settings();
@@ -98,34 +97,6 @@ class CheckBeforeStopTest {
 
             assertEquals(stops, shown.contains("STOPPED"), shown.toString());
             assertTrue(shown.toString().contains(said), shown.toString());
-        }
-    }
-
-    @Tag("ci")
-    @Test
-    void the_cost_is_shown_even_if_the_refusal_has_no_room_for_it() throws Exception {
-        assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
-        World world =
-                RestoreFixture.withSet(Worlds.named("three-masters"))
-                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "b"))
-                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "c"));
-        try (Cloud cloud = Cloud.start(world)) {
-            Map<String, String> settings = new CommandRunner(cloud, world, Map.of()).settings();
-            String restore =
-                    "./jbang restore-volume --set s1 --etcd main,events --discard-survivors"
-                            + " --state-store s3://my-kops-state --cluster "
-                            + Worlds.CLUSTER;
-
-            List<String> commands =
-                    List.of(
-                            ". runbooks/commands.sh",
-                            restore + " -o table",
-                            "check_plan " + restore);
-            List<List<String>> shown = RunbookShell.run(commands, settings, folder).answers();
-
-            String cost = "Discards the data of a, b, c.";
-            assertFalse(shown.get(1).toString().contains(cost), shown.get(1).toString());
-            assertTrue(shown.get(2).toString().contains(cost), shown.get(2).toString());
         }
     }
 

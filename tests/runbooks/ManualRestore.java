@@ -6,10 +6,7 @@ import java.util.List;
 
 /** The blocks of the procedure in manual-restore.md, in their order. */
 enum ManualRestore {
-    VALUES,
     SAVE,
-    FIND_SET,
-    NAME_SET,
     REVIEW,
     STOP,
     PLAN,
@@ -18,10 +15,6 @@ enum ManualRestore {
     READ_LAST_KEY,
     REST,
     START_ALL;
-
-    /** Stands for the operator who copies the name from the printed steps. */
-    static final String NAME_PRINTED_SET =
-            "SET=$(./jbang verify-quorum-volumes --inspect $FAILED | jq -r .recovery.source)";
 
     static List<Block> all() {
         return RunbookPage.read("runbooks/manual-restore.md").section("Procedure");

@@ -114,7 +114,7 @@ class RunbookFormTest {
                         .forEach(source -> CITATION.matcher(source).results().forEach(citations::add));
             }
         }
-        List<MatchResult> questions = QUESTION.matcher(RepositoryTest.read(Checkout.root().resolve("lib/steps/Question.java")))
+        List<MatchResult> questions = QUESTION.matcher(RepositoryTest.read(Checkout.root().resolve("lib/steps/Section.java")))
                 .results().toList();
         assertFalse(citations.isEmpty() || questions.isEmpty());
         assertEquals(List.of(), Stream.concat(citations.stream(), questions.stream()).filter(cited -> !exists(cited))

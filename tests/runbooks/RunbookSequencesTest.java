@@ -121,12 +121,10 @@ class RunbookSequencesTest {
     @Test
     void a_restore_is_rolled_back_and_repeated_without_losing_a_write() throws Exception {
         blocks.addAll(section("manual-restore", "Diagnosis"));
-        blocks.addAll(ManualRestore.VALUES.upTo(ManualRestore.READ_LAST_KEY));
+        blocks.addAll(ManualRestore.SAVE.upTo(ManualRestore.READ_LAST_KEY));
         blocks.addAll(section("roll-back-a-restore", "Procedure"));
-        type("./jbang verify-quorum-volumes | jq -r .outcome", "lost");
-        type(ManualRestore.NAME_PRINTED_SET);
+        type("SET= && ./jbang verify-quorum-volumes | jq -r .outcome", "lost");
         blocks.addAll(ManualRestore.REVIEW.upTo(ManualRestore.START_ALL));
-        blocks.addAll(section("manual-restore", "Verification"));
         type("grep -Eiq 'applying snapshot' \"$PRACTICE_LOGS\"/*-main.log");
         type("unset SAVED");
         blocks.addAll(section("after-a-restore", "Follow-up").subList(0, 3));
@@ -139,7 +137,6 @@ class RunbookSequencesTest {
     void members_that_are_one_write_behind_catch_up_from_the_log() throws Exception {
         type(". runbooks/commands.sh && . tests/rehearsal/incidents/.incident");
         type("./jbang snapshot-all --quiet && etcdctl put " + TOO_LATE + " kept && lose b c");
-        type(ManualRestore.NAME_PRINTED_SET);
         restoreByHand("ETCDS=main", false);
         type(
                 "on_nodes 'etcdctl get --print-value-only " + TOO_LATE + "' $(nodes) | xargs",
@@ -150,9 +147,7 @@ class RunbookSequencesTest {
     @Test
     void events_is_restored_by_the_same_procedure() throws Exception {
         type(". runbooks/commands.sh");
-        type(ManualRestore.NAME_PRINTED_SET);
         restoreByHand("export KOPS_CLUSTER_NAME=k8s.mycompany.tld ETCDS=events", false);
-        blocks.addAll(section("manual-restore", "Verification"));
         follow("events", "tests/rehearsal/incidents/events-lost.sh");
     }
 

@@ -181,9 +181,9 @@ class RunbookTest {
     /** Step 1 is skipped, and step 2 may name another snapshot set than the page shows. */
     private static List<RunbookPage.Block> manualRestore(String failed) {
         List<RunbookPage.Block> steps = new ArrayList<>();
-        steps.add(ManualRestore.VALUES.block());
+        steps.add(RunbookPage.Block.of("ETCDS=main SET= DISCARD= FAILED="));
         steps.add(RunbookPage.Block.of(failed));
-        steps.add(RunbookPage.Block.of(ManualRestore.NAME_PRINTED_SET));
+
         steps.add(
                 ManualRestore.REVIEW
                         .block()

@@ -36,6 +36,8 @@ class StartChecksTest {
                 "aws",
                 """
                 case $* in
+                    *SnapshotId*) echo "$VOLUMES" | tr , "\\n" ;;
+                    *describe-volumes*Tags*) [ -z "${VOLUMES:-}" ] || echo a/a,b,c ;;
                     's3 ls --recursive s3://elsewhere/c/main/control/') eval "$LISTING" ;;
                     *--instance-ids*) for word; do case $word in i-*) echo $word ;; esac; done ;;
                     *Values=stopped*) echo started >>"$CALLS" ;;
@@ -92,6 +94,24 @@ class StartChecksTest {
         assertEquals("started\n", shell.calls());
         assertEquals(warning.isEmpty(), ended.err().isEmpty(), ended.err());
         assertTrue(ended.err().contains(warning), ended.err());
+    }
+
+    @ParameterizedTest(name = "{0} on {1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    available,available snap-1,available snap-2 | i-1 i-2 i-3 | true
+                    available,available snap-1,available snap-2 | i-1 i-2     | false
+                    available,available snap-1                  | i-1 i-2 i-3 | false
+                    available,available,available               | i-1 i-2 i-3 | false
+                    """)
+    void more_than_a_quorum_does_not_start_if_a_volume_was_restored(
+            String volumes, String nodes, boolean isRefused) throws Exception {
+        Processes.Ended ended =
+                run("VOLUMES", volumes, "has_leader() { false; }; check_quorum " + nodes);
+        assertEquals(isRefused ? 1 : 0, ended.code(), ended.err());
+        assertEquals(isRefused, ended.err().contains("Members must start in order"), ended.err());
     }
 
     @Test

@@ -14,7 +14,6 @@ import practice.Worlds;
 
 import support.Await;
 import support.Harness;
-import support.RestoreFixture;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -53,15 +52,9 @@ class FirstTrialTest {
 
     @Test
     void the_suggested_restore_is_carried_out() {
-        String suggested =
-                tool.verify("--cluster", Worlds.CLUSTER).texts("way", "line").stream()
-                        .filter(line -> line.contains("restore-volume"))
-                        .findFirst()
-                        .orElseThrow();
-        assertTrue(suggested.contains("--inspect"), suggested);
-        String options = suggested.replaceAll("^.*restore-volume | --endpoint-url \\S+", "");
-        String[] args = RestoreFixture.with(options.split(" "), "--yes");
-
+        String set =
+                tool.verify("--cluster", Worlds.CLUSTER).json().at("/recovery/source").asString();
+        String[] args = {"--cluster", Worlds.CLUSTER, "--set", set, "--inspect", "--yes"};
         Harness.Ran restored = tool.restoreVolume(args).mustEnd("done", 0);
 
         assertFalse(restored.out().contains("NO_FILE_SYSTEM"), restored.out());

@@ -337,8 +337,7 @@ class FixTagsTest {
             Harness.Ran ran = fix(cloud, "--yes").mustEnd("refused", 20);
             assertEquals(List.of("not_reached"), ran.statuses());
             assertEquals(List.of(), FixTagsFixture.writes(cloud));
-            String next = ran.next().get(1);
-            assertTrue(next.startsWith("./jbang verify-quorum-volumes --cluster " + C + " --inspect"), next);
+            assertTrue(ran.next().getFirst().contains("Read the volumes"), ran.shown());
         }
     }
 
@@ -428,14 +427,12 @@ class FixTagsTest {
     }
 
     @Test
-    void what_tags_cannot_fix_is_reported_with_the_command_that_can() {
+    void what_tags_cannot_fix_is_reported_with_its_runbook() {
         try (Cloud cloud = Cloud.start(Worlds.named("one-volume-gone"))) {
             Harness.Ran ran = fix(cloud, "--yes");
             assertEquals("unchanged", ran.outcome());
             assertTrue(ran.errors().contains("NO_VOLUME"), ran.shown());
-            String where = " --region eu-central-1 --endpoint-url " + cloud.endpoint();
-            assertEquals(List.of("./jbang snapshot-all --cluster " + C + " --keep-for 30d" + where,
-                    "./jbang restore-volume --cluster " + C + " --etcd main --member c --empty" + where), ran.next());
+            assertTrue(ran.next().getFirst().contains("one-member-volume-lost.md"), ran.shown());
         }
     }
 

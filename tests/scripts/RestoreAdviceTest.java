@@ -18,7 +18,6 @@ import support.TruthTable;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
-import java.util.Arrays;
 
 /** What restore-volume reports and advises is true, and works when it is followed. */
 class RestoreAdviceTest {
@@ -44,14 +43,8 @@ class RestoreAdviceTest {
         try (RestoreFixture account = RestoreFixture.start(ONE_GONE)) {
             Harness.Ran ran = restore(account, words).mustEnd("refused", 20);
             String hint = problem(ran, ran.errors().get(0)).get("hint").asString();
-            assertTrue(hint.contains("--member c --empty"), hint);
-            String[] next = ran.next().get(0).split(" ");
-            assertEquals("restore-volume", next[1], ran.shown());
-            String[] arguments = Arrays.copyOfRange(next, 2, next.length);
-            new Harness(null)
-                    .restoreVolume(RestoreFixture.with(arguments, "--yes"))
-                    .mustEnd("done", 0);
-            assertTrue(account.live().contains("main/c"));
+            assertTrue(hint.contains("no snapshot set is needed"), hint);
+            assertTrue(ran.next().getFirst().contains("one-member-volume-lost.md"), ran.shown());
         }
     }
 
@@ -64,7 +57,7 @@ class RestoreAdviceTest {
                                 v -> v.detached().untag("k8s.io/etcd/main"));
         try (RestoreFixture account = RestoreFixture.start(world)) {
             Harness.Ran ran = restore(account, "").mustEnd("refused", 20);
-            assertFalse(ran.shown().contains("--empty"), ran.shown());
+            assertFalse(ran.shown().contains("one-member-volume-lost.md"), ran.shown());
             String hint = problem(ran, "NOTHING_LOST").get("hint").asString();
             assertTrue(hint.contains("verify-quorum-volumes"), hint);
         }

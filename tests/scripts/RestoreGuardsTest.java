@@ -350,7 +350,8 @@ public class RestoreGuardsTest {
                 .withVolume(vol("events", "c"), v -> v.zone("eu-central-1b"));
         return Stream.of(
                 new Refused("the members are others now",
-                        LOST.withVolume(vol("main", "a"), v -> v.tag("k8s.io/etcd/main", "a/a,b,d")))
+                        LOST.withVolume(vol("main", "a"), v -> v.tag("k8s.io/etcd/main", "a/a,b,d"))
+                                .without(vol("events", "a")).without(vol("events", "b")).without(vol("events", "c")))
                         .asked("--set s1 --etcd main").with("MEMBER_LIST_DISAGREES main").besideLost("main/b", "main/d")
                         .hint("newer snapshot set"),
                 new Refused("nothing tells the zone", noOldVolumes).asked("--etcd main --member a --snapshot " + CONSOLE)

@@ -321,21 +321,13 @@ class VerifyQuorumVolumesTest {
         }
     }
 
-    @Test
-    void snapshot_all_is_proposed_first_since_a_snapshot_only_adds() throws Exception {
-        try (Cloud cloud = Cloud.start(Worlds.named("one-volume-gone"))) {
-            assertEquals("./jbang snapshot-all --cluster k8s.mycompany.tld --keep-for 30d --region eu-central-1 --endpoint-url "
-                    + cloud.endpoint(), Harness.in(cloud).verify().next().get(0));
-        }
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            one-volume-gone  | snapshot-all restore-volume
-            two-volumes-gone | snapshot-all Read
-            quorum-lost      | snapshot-all restore-volume
-            tags-wrong       | snapshot-all fix-tags
-            old-twin         | snapshot-all fix-tags
+            one-volume-gone  | Read
+            two-volumes-gone | Read
+            quorum-lost      | Read
+            tags-wrong       | fix-tags
+            old-twin         | fix-tags
             three-masters    | ''
             """)
     void a_report_proposes_the_commands_that_may_fix_what_is_wrong(String world, String commands) {
@@ -362,14 +354,14 @@ class VerifyQuorumVolumesTest {
             three-masters   | --quiet                                 | 0  | ''
             three-masters   | --quiet -o line                         | 0  | HEALTHY k8s.mycompany.tld: main 3 of 3, events 3 of 3
             three-masters   | -o line                                 | 0  | HEALTHY k8s.mycompany.tld: main 3 of 3, events 3 of 3
-            one-volume-gone | --quiet -o line                         | 21 | DEGRADED k8s.mycompany.tld: main 2 of 3, events 3 of 3; error: NO_VOLUME; next: ./jbang snapshot-all
+            one-volume-gone | --quiet -o line                         | 21 | DEGRADED k8s.mycompany.tld: main 2 of 3, events 3 of 3; error: NO_VOLUME; next: # Read
             with-noise      | -o line                                 | 0  | HEALTHY k8s.mycompany.tld, staging.mycompany.tld
             """)
     void it_can_say_less(String world, String options, int code, String out) {
         try (Cloud cloud = Cloud.start(Worlds.named(world))) {
             Harness.Ran ran = Harness.in(cloud).verify(options.split(" "));
             assertEquals(code, ran.code(), ran.shown());
-            assertEquals(out, ran.out().strip().replaceFirst(" --cluster .*", ""));
+            assertEquals(out, ran.out().strip().replaceFirst(" runbooks/.*", ""));
             assertEquals(!options.contains("--quiet"), ran.err().startsWith("Account "), ran.err());
         }
     }

@@ -558,7 +558,8 @@ public final class TruthTable {
         row("three masters became one, and its volume of main is lost", lost).main(LOST).events(HEALTHY).exits(20)
                 .says("b out: NO_VOLUME", left[0], left[1]).unchangedByFixTags();
         World gone = RestoreFixture.nodesGone(one);
-        healthy("three masters became one, and no node is left", gone).says(left).unchangedByFixTags();
+        row("three masters became one, and no node is left", gone).main(AMBIGUOUS).events(HEALTHY).exits(20).saysNothing()
+                .fixRefused("MEMBERS_UNPROVEN");
         World mainAlone = gone.without(vol("events", "b"));
         row("three masters became one, and no node and no volume of events is left", mainAlone).main(AMBIGUOUS).noEvents()
                 .exits(20).saysNothing().fixRefused("MEMBERS_UNPROVEN");
@@ -566,10 +567,10 @@ public final class TruthTable {
         row("three masters became one, and nothing of it is left", allGone).main(AMBIGUOUS).noEvents().exits(20)
                 .says("b out: NO_VOLUME").fixRefused("MEMBERS_UNPROVEN");
         World.Snapshot[] recorded = Worlds.set("s1", one.without(vol("main", "a")).without(vol("main", "c")), SNAPSHOTTED);
-        row("three masters became one, no node is left, and a set was taken since", mainAlone.plus(recorded)).main(HEALTHY)
-                .events(LOST).exits(20).onlyInPracticeCloud().says(left).unchangedByFixTags();
+        row("three masters became one, no node is left, and a set was taken since", mainAlone.plus(recorded)).main(AMBIGUOUS)
+                .events(LOST).exits(20).onlyInPracticeCloud().saysNothing().fixRefused("MEMBERS_UNPROVEN");
         row("three masters became one, nothing of it is left, and a snapshot was taken since", allGone.plus(recorded))
-                .main(LOST).events(LOST).exits(20).says("b out: NO_VOLUME", left[0], left[1]).unchangedByFixTags();
+                .main(AMBIGUOUS).events(LOST).exits(20).says("b out: NO_VOLUME").fixRefused("MEMBERS_UNPROVEN");
         World replaced = Worlds.kops(C, Worlds.REGION, Worlds.TagSet.KOPS_1_26, List.of("main", "events"),
                 zones(Map.of("a", "a", "b", "b", "d", "c"))).plus(three.volume(vol("main", "c")).detached());
         healthy("the member d has replaced c", replaced).says("beside: LEFT_OVER").unchangedByFixTags();
@@ -578,8 +579,8 @@ public final class TruthTable {
                 .tag(ETCD_MAIN, "e/a,c,e"))).main(AT_RISK).events(HEALTHY).exits(21)
                 .says("beside: LEFT_OVER", "beside: LEFT_OVER").unchangedByFixTags();
         World oneLeft = RestoreFixture.nodesGone(replaced).without(vol("main", "a")).without(vol("main", "b"));
-        row("the member d has replaced c, and only their volumes are left of main", oneLeft).main(LOST).events(HEALTHY)
-                .exits(20).says("a out: NO_VOLUME", "b out: NO_VOLUME", "beside: LEFT_OVER").unchangedByFixTags();
+        row("the member d has replaced c, and only their volumes are left of main", oneLeft).main(AMBIGUOUS).events(HEALTHY)
+                .exits(20).says("a out: NO_VOLUME", "b out: NO_VOLUME").fixRefused("MEMBERS_UNPROVEN");
         World.Volume mainB = three.volume(vol("main", "b"));
         World.Snapshot before = World.Snapshot.of(snap("before"), mainB.tag(ETCD_MAIN, "b/b"), SNAPSHOTTED);
         World grown = three.plus(before).withVolume(vol("main", "a"), v -> v.detached().createdAt(RESTORED))

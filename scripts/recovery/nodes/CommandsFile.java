@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs {@code runbooks/commands.sh} in a shell, as the printed recovery steps do.
+ * Runs {@code runbooks/commands.sh} in a shell, as the runbooks do.
  *
  * <p>No signal ends a process that waits for a hanging volume. So if a function is silent for long,
  * the nodes are probed, and it is abandoned if a volume hangs.

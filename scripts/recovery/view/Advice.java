@@ -320,7 +320,7 @@ public record Advice(
         Optional<String> url = run.now().stateStore();
         report.next(command + url.map(it -> CommandWords.option("--state-store", it)).orElse(""));
         report.next(
-                "# Apply its plan, and keep its output. Skip its recovery steps, and continue here:");
+                "# Apply its plan, and keep its output. Skip its next step, and continue here:");
     }
 
     /** The same wait fails again for as long as its members cannot start. */

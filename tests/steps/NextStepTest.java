@@ -8,8 +8,10 @@ import account.Instance;
 import account.Snapshot;
 import account.Volume;
 
+import cluster.Clusters;
 import cluster.Content;
 import cluster.Facts;
+import cluster.Ledger;
 import cluster.QuorumJudgement;
 
 import history.Position;
@@ -21,35 +23,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import report.Problem;
 
+import restore.Proposal;
 import restore.Proposals;
 
-import sets.RecoveryPoint;
-import sets.SetProof;
 import sets.SnapshotPlan;
 import sets.SnapshotSet;
 import sets.SnapshotSets;
 import sets.SnapshotTags;
 
 import support.AllFindings;
+import support.Attached;
 
 import tags.EtcdTag;
 import tags.Generation;
 import tags.LiveTags;
 import tags.Membership;
 import tags.OwnTags;
+import tags.ProblemCode;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
-/** Planning rules that prevent data loss, and that randomised testing rarely reaches. */
-class RecoveryPlannerTest {
+/**
+ * Rows of the table and refusals that prevent data loss, and that randomised testing rarely
+ * reaches.
+ */
+class NextStepTest {
     private static final String CLUSTER = "k8s.mycompany.tld";
     private static final Instant NOW = Instant.parse("2026-03-01T00:00:00Z");
     private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -60,13 +66,13 @@ class RecoveryPlannerTest {
     private final Map<String, Snapshot> snapshots = new HashMap<>();
     private final Map<String, Content> contents = new HashMap<>();
 
-    private boolean isOneZone;
-
-    @Test
-    void the_member_with_the_oldest_data_starts_last() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void more_than_a_quorum_of_restored_volumes_is_read_before_any_start(boolean haveNodes) {
         restoreAll();
-        MEMBERS.forEach(this::node);
-        assertEquals(List.of("start_quorum i-b i-c", "start_all i-a i-b i-c"), steps());
+        MEMBERS.stream().filter(member -> haveNodes).forEach(this::node);
+        MEMBERS.forEach(member -> add(volume("events", member, "", 900)));
+        assertEquals("READ_VOLUMES", next());
     }
 
     @Test
@@ -74,7 +80,7 @@ class RecoveryPlannerTest {
         MEMBERS.forEach(member -> add(volume("main", member, "", 900)));
         node("a");
         node("b");
-        assertEquals(List.of("start_quorum i-a i-b", "start_nodes zone-c"), steps());
+        assertEquals("START_QUORUM", next());
     }
 
     @Test
@@ -159,22 +165,10 @@ class RecoveryPlannerTest {
                 problems::toString);
     }
 
-    @Test
-    void a_node_is_not_started_if_it_could_attach_the_oldest_volume() {
-        isOneZone = true;
-        restoreAll();
-        MEMBERS.forEach(this::node);
-        assertEquals(
-                List.of(
-                        "snapshot-all --cluster " + CLUSTER + " --keep-for 30d",
-                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
-                steps());
-    }
-
     @ParameterizedTest
-    @CsvSource({"10,20,20,0,true", "10,19,20,0,false", "10,20,20,61,false"})
+    @CsvSource({"10,20,20,0,START_ALL", "10,19,20,0,START_IN_ORDER", "10,20,20,61,READ_VOLUMES"})
     void all_start_together_if_current_wals_show_that_every_quorum_has_every_write(
-            long a, long b, long c, int minutesOld, boolean startTogether) {
+            long a, long b, long c, int minutesOld, String section) {
         restoreAll();
         MEMBERS.forEach(this::node);
         Map<String, Long> wals = Map.of("a", a, "b", b, "c", c);
@@ -186,26 +180,32 @@ class RecoveryPlannerTest {
                     volume.id(),
                     wal(member, wals.get(member)).of(volume, read, none, NOW).orElseThrow());
         }
+        assertEquals(section, next());
+    }
+
+    @Test
+    void a_node_that_a_quorum_needs_is_not_stopped_if_its_volume_is_unread() {
+        Volume running = add(attached(volume("main", "a", "", 900), "a"));
+        add(volume("main", "a", "", 800));
+        add(attached(volume("main", "b", "", 900), "b"));
+        Function<Facts, Proposal> retire =
+                at -> new Proposals(at, CLUSTER, List.of()).ofSpare(running.id());
         assertEquals(
-                startTogether, steps().get(0).equals("start_all i-a i-b i-c"), steps()::toString);
+                Optional.of("a running quorum needs that node"),
+                StopFirst.of(retire.apply(facts()), retire).orElseThrow().obstacle());
     }
 
     @Test
-    void a_node_is_not_launched_for_events_if_it_would_start_main_too_early() {
-        restoreAll();
-        MEMBERS.forEach(member -> add(volume("events", member, "", 900)));
-        assertEquals(List.of("start_nodes zone-b zone-c", "start_nodes zone-a"), steps());
-    }
-
-    @Test
-    void a_blank_member_is_not_stopped_while_it_may_be_resyncing() {
-        for (String member : List.of("a", "b")) {
-            add(attached(volume("main", member, "", 900), member));
-            add(volume("main", member, "snap-unknown", 800));
-        }
-        add(volume("main", "c", "", 900));
-        contents.put(add(attached(volume("main", "c", "", 50), "c")).id(), BLANK);
-        assertFalse(steps().toString().contains("stop_etcd"), steps()::toString);
+    void a_node_that_a_quorum_needs_is_not_stopped_to_retire_its_volume() {
+        Volume older = add(attached(volume("main", "a", "", 900), "a"));
+        read(older, "a", wal("a", 10));
+        read(add(volume("main", "a", "snap-unknown", 800)), "a", wal("a", 20));
+        read(add(attached(volume("main", "b", "", 900), "b")), "b", wal("b", 10));
+        Function<Facts, Proposal> retire =
+                at -> new Proposals(at, CLUSTER, List.of()).ofSpare(older.id());
+        assertEquals(
+                Optional.of("a running quorum needs that node"),
+                StopFirst.of(retire.apply(facts()), retire).orElseThrow().obstacle());
     }
 
     /** An S3 restore may have written to them after their snapshots and before etcd stopped. */
@@ -217,18 +217,18 @@ class RecoveryPlannerTest {
             save(attached(blank, member), member, "before-stop", 10);
             contents.put(blank.id(), BLANK);
         }
-        assertEquals("snapshot-all --cluster " + CLUSTER + " --keep-for 30d", steps().get(0));
+        assertEquals("READ_VOLUMES", next());
         MEMBERS.forEach(member -> save(volume("main", member, "", 50), member, "after-stop", 1));
-        assertTrue(steps().get(0).contains("--set daily"), steps()::toString);
+        assertEquals("RESTORE", next());
     }
 
     @Test
-    void tags_are_not_repaired_if_an_old_copy_would_gain_a_quorum() {
+    void an_old_copy_is_read_before_tags_give_it_a_quorum() {
         Volume original = volume("main", "a", "", 900);
         add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
         add(attached(volume("main", "a", original.id(), 800), "a"));
         add(without(volume("main", "b", "", 900), LiveTags.ROLE_CONTROL_PLANE));
-        assertFalse(steps().contains("fix-tags --cluster " + CLUSTER), steps()::toString);
+        assertEquals("READ_VOLUMES", next());
     }
 
     @Test
@@ -236,11 +236,12 @@ class RecoveryPlannerTest {
         Volume original = volume("main", "a", "", 900);
         add(without(original, LiveTags.NAME, LiveTags.ROLE_CONTROL_PLANE));
         Volume copy = add(volume("main", "a", original.id(), 800));
-        contents.put(original.id(), wal("a", 20));
-        contents.put(copy.id(), wal("a", 10));
-        assertTrue(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
-        contents.put(copy.id(), wal("a", 30));
-        assertFalse(steps().toString().contains(copy.id() + " --retire"), steps()::toString);
+        read(original, "a", wal("a", 20));
+        read(copy, "a", wal("a", 10));
+        assertTrue(next().contains(copy.id() + " --retire"), this::next);
+
+        read(copy, "a", wal("a", 30));
+        assertFalse(next().contains(copy.id() + " --retire"), this::next);
     }
 
     /** Of five members, only e has the last write, and it has no node. */
@@ -272,23 +273,23 @@ class RecoveryPlannerTest {
                             Duration.ZERO));
         }
         five.subList(0, 4).forEach(this::node);
-        assertFalse(steps().get(0).startsWith("fix-tags"), steps()::toString);
+        nodes.remove("i-c");
+        assertTrue(fixTags().isRefusedFor(ProblemCode.START_ORDER), fixTags().refusals()::toString);
+        assertEquals("WHICH_ORDER", next());
     }
 
     @Test
-    void a_new_snapshot_set_follows_the_repair_of_swapped_member_names() {
+    void a_restart_follows_the_repair_of_swapped_member_names() {
         add(attached(volume("main", "c", "", 900), "c"));
         for (Map.Entry<String, String> swap : Map.of("a", "b", "b", "a").entrySet()) {
             Volume own = attached(volume("main", swap.getKey(), "", 900), swap.getKey());
             add(own.withTags(tags("main", swap.getValue())));
             contents.put(own.id(), wal(swap.getKey(), 20));
         }
-        List<String> steps = steps();
+        Ledger after = Ledger.of(fixTags().after(NOW), CLUSTER);
+        List<Step> steps = RestartAfterRetag.steps(fixTags().plan().changes(), after, NOW);
         assertEquals(
-                List.of(
-                        "restart_etcd i-a i-b",
-                        "snapshot-all --cluster " + CLUSTER + " --keep-for 30d"),
-                steps.subList(steps.size() - 2, steps.size()));
+                List.of("restart_etcd", "i-a", "i-b"), ((Step.OnNodes) steps.getFirst()).words());
     }
 
     @ParameterizedTest
@@ -302,7 +303,7 @@ class RecoveryPlannerTest {
         contents.put(
                 survivor.id(),
                 new Content(Content.Kind.SOUND, "1", membership, List.of(listed.split(",")), 2, 9));
-        assertEquals(isStopped, steps().toString().contains("stop_etcd"), steps()::toString);
+        assertEquals(isStopped, next().equals("RESTORE"), this::next);
     }
 
     @Test
@@ -314,10 +315,8 @@ class RecoveryPlannerTest {
             tags.put("label-" + tags.size(), "");
         }
         add(full.withTags(tags));
-        assertEquals(
-                "runbooks/volumes-not-mounted.md Procedure which tags vol-main-a-900 should have,"
-                        + " because fix-tags refuses to set them",
-                steps().get(steps().size() - 1));
+        MEMBERS.forEach(it -> read(volumes.get("vol-main-" + it + "-900"), it, wal(it, 20)));
+        assertEquals("WHAT_ELSE", next());
     }
 
     /** A member on a blank volume cannot vote, although the volume is attached. */
@@ -338,7 +337,7 @@ class RecoveryPlannerTest {
                     1);
             contents.put(blank.id(), BLANK);
         }
-        assertEquals("stop_etcd i-a i-b i-c", steps().get(0), steps()::toString);
+        assertEquals("RESTORE", next());
     }
 
     @Test
@@ -347,16 +346,12 @@ class RecoveryPlannerTest {
         add(volume("main", "a", save(volume("main", "a", "", 900), "a", "daily", 600), 500));
         add(volume("main", "b", "", 900));
         add(volume("main", "c", "", 900));
-        assertEquals(
-                List.of(
-                        "snapshot-all --cluster " + CLUSTER + " --keep-for 30d",
-                        "verify-quorum-volumes --cluster " + CLUSTER + " --inspect"),
-                steps());
+        assertEquals("READ_VOLUMES", next());
     }
 
     /** The nodes attached the volumes 40 minutes ago, and the snapshots followed a minute later. */
     @Test
-    void etcd_without_a_quorum_is_stopped_instead_of_waiting_for_a_later_snapshot() {
+    void a_volume_that_may_have_been_filled_since_its_snapshot_is_read_again() {
         MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
         Volume survivor = add(attached(volume("main", "a", "", 900), "a"));
         save(survivor, "a", "early", 39);
@@ -364,50 +359,20 @@ class RecoveryPlannerTest {
         for (String member : List.of("b", "c")) {
             save(add(attached(volume("main", member, "", 41), member)), member, "early", 39);
         }
-        List<String> steps = steps();
-        assertEquals("stop_etcd i-a i-b i-c", steps.get(0), steps::toString);
-        assertTrue(steps.get(2).startsWith("verify-quorum-volumes"), steps::toString);
-        assertFalse(steps.toString().contains("--wait"), steps::toString);
-        assertEquals("start_all i-a i-b i-c", steps.get(steps.size() - 1), steps::toString);
-    }
-
-    @Test
-    void volumes_that_the_nodes_found_empty_predict_a_restore_but_are_still_inspected() {
-        Set<String> recreated = recreateAll();
-        PlanningState reported = state(Map.of("main", new NodeReport(recreated, Set.of())));
-        assertEquals(Optional.empty(), sourceOfQuorum(state(Map.of())));
-        assertEquals(Optional.of("daily"), sourceOfQuorum(reported));
-        assertEquals(
-                RecoveryPlanner.plan(state(Map.of()), List.of(), 2).steps().toString(),
-                RecoveryPlanner.plan(reported, List.of(), 2).steps().toString());
-    }
-
-    @Test
-    void no_restore_is_predicted_if_a_node_found_unfit_data() {
-        MEMBERS.forEach(member -> save(volume("main", member, "", 900), member, "daily", 600));
-        Volume survivor = add(attached(volume("main", "a", "", 900), "a"));
-        MEMBERS.forEach(this::node);
-        NodeReport unfit = new NodeReport(Set.of(), Set.of(survivor.id()));
-        assertEquals(Optional.of("daily"), sourceOfQuorum(state(Map.of())));
-        assertEquals(Optional.empty(), sourceOfQuorum(state(Map.of("main", unfit))));
-    }
-
-    /** Another tool has made the new volumes, so nothing predicts what they hold. */
-    private Set<String> recreateAll() {
-        for (String member : MEMBERS) {
-            save(volume("main", member, "", 900), member, "daily", 600);
-            add(attached(volume("main", member, "snap-other", 50), member));
-        }
-        return Set.copyOf(volumes.keySet());
-    }
-
-    private static Optional<String> sourceOfQuorum(PlanningState state) {
-        return RecoveryPlanner.sourceOfQuorum(state, "main").map(RecoveryPoint.Source::name);
+        assertEquals("READ_AGAIN", next());
     }
 
     private static Content wal(String member, long index) {
         Optional<Membership> membership = Optional.of(new Membership("main", member));
-        return new Content(Content.Kind.SOUND, "1", membership, MEMBERS, 2, index);
+        return new Content(
+                Content.Kind.SOUND,
+                "1",
+                membership,
+                MEMBERS,
+                Position.ofWal(2, index),
+                member,
+                MEMBERS,
+                Duration.ZERO);
     }
 
     /** The snapshot of a is the oldest. */
@@ -456,7 +421,7 @@ class RecoveryPlannerTest {
     }
 
     private Volume attached(Volume volume, String member) {
-        return volume.heldBy(node(member), "/dev/xvdu", ago(40));
+        return Attached.to(node(member), volume, ago(40));
     }
 
     private String node(String member) {
@@ -489,45 +454,39 @@ class RecoveryPlannerTest {
         return id;
     }
 
-    private String zone(String member) {
-        return "zone-" + (isOneZone ? "z" : member);
+    private static String zone(String member) {
+        return "zone-" + member;
     }
 
     private static Instant ago(int minutes) {
         return NOW.minusSeconds(60L * minutes);
     }
 
-    private PlanningState state(Map<String, NodeReport> reports) {
-        Facts facts = new Facts(List.copyOf(volumes.values()), nodes, snapshots);
-        return new PlanningState(
-                facts.withContents(contents),
-                CLUSTER,
-                Set.of(),
-                Optional.empty(),
-                !contents.isEmpty(),
-                set -> SetProof.UNREAD,
-                reports,
-                NOW);
+    private Facts facts() {
+        return new Facts(List.copyOf(volumes.values()), nodes, snapshots)
+                .withContents(contents)
+                .withReadAt(NOW);
     }
 
-    private List<String> steps() {
-        PlanningState state = state(Map.of());
-        List<String> lines = new ArrayList<>();
-        for (Step step :
-                RecoveryPlanner.plan(state, List.of(), RecoveryPlanner.MAX_STEPS).steps()) {
-            if (step instanceof CommandStep command) {
-                lines.add(String.join(" ", command.words()));
-            } else if (step instanceof NodeStep onNodes) {
-                lines.add(String.join(" ", onNodes.words()));
-            } else if (step instanceof QuestionStep asked) {
-                lines.add(
-                        String.join(
-                                " ",
-                                asked.question().runbook(),
-                                asked.question().heading(),
-                                asked.does()));
-            }
-        }
-        return lines;
+    /** The name of the section, or the command. */
+    private String next() {
+        QuorumJudgement judgement =
+                new QuorumJudgement(new Clusters(facts()), CLUSTER, Optional.empty());
+        NextStep table =
+                new NextStep(judgement, Set.of(), Proposals.Options.NONE, !contents.isEmpty());
+        return switch (table.find().orElseThrow()) {
+            case Step.Read read -> read.section().name();
+            case Step.Command command -> String.join(" ", command.words());
+            case Step other -> other.toString();
+        };
+    }
+
+    private Proposal fixTags() {
+        return new Proposals(facts(), CLUSTER, List.of()).ofTags(Set.of(), Optional.empty());
+    }
+
+    private void read(Volume volume, String member, Content content) {
+        save(volume, member, "now", 1);
+        contents.put(volume.id(), content);
     }
 }
