@@ -232,6 +232,7 @@ class AwsCliTest {
     void a_printed_line_uses_the_named_profile_and_not_the_exported_keys() throws Exception {
         World world =
                 RestoreFixture.withSet(Worlds.named("three-masters"))
+                        .without(Worlds.volumeId(Worlds.CLUSTER, "main", "b"))
                         .without(Worlds.volumeId(Worlds.CLUSTER, "main", "c"));
         Path file =
                 Files.writeString(
@@ -241,14 +242,10 @@ class AwsCliTest {
             Map<String, String> env = environment(cloud, world, "InService");
             env.put("AWS_SHARED_CREDENTIALS_FILE", file.toString());
             Harness.Ran ran =
-                    new Harness.Ran(
-                            0, sh(env, "./jbang verify-quorum-volumes --profile prod || :"), "");
-            String line =
-                    ran.texts("way", "line").stream()
-                            .filter(step -> step.contains("commands.sh"))
-                            .findFirst()
-                            .orElseThrow();
-            sh(env, line.replaceFirst("start_all.*", "launch_node eu-central-1a"));
+                    new Harness.Ran(0, sh(env, "./jbang restore-volume --profile prod || :"), "");
+            String hint = ran.json().at("/problems/0/hint").asString();
+            String line = hint.substring(hint.indexOf(": ") + 2);
+            sh(env, line.replaceFirst("stop_etcd.*", "launch_node eu-central-1a"));
             assertTrue(requests.get(0).contains("Credential=AKIAOFPROFILE/"), requests.get(0));
         }
     }

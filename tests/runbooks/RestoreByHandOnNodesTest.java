@@ -21,17 +21,31 @@ import java.util.List;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
 class RestoreByHandOnNodesTest {
-    /** Pastes the first next command, and re-runs the check after a step that names none. */
+    /** Does what each report names next: a command, or the commands of a runbook section. */
     private static final String FOLLOW =
             """
             follow() {
-              line=$1
+              line=$1 check='./jbang verify-quorum-volumes'
               for _ in $(seq 40); do
                 echo "> $line"
-                report=$(eval "$line" </dev/null)
-                case $line in *commands.sh*) line='./jbang verify-quorum-volumes' && continue ;; esac
-                line=$(echo "$report" | jq -r '.next[0] // empty')
-                case $line in '' | '# '*) echo "Ended: $(echo "$report" | jq -r .outcome) $line" && return ;; esac
+                ETCDS=$(echo "$line" | grep -owE 'main|events' | sort -u | xargs)
+                case $line in
+                  *'Read the volumes:'*)
+                    ./jbang snapshot-all --keep-for 30d >/dev/null
+                    line="$check --inspect" && continue ;;
+                  *'A spare volume is attached:'*)
+                    volume=$(echo "$line" | grep -oE 'vol-[0-9a-f]+')
+                    line="./jbang fix-tags --retire --volume $volume --inspect"
+                    eval "$(eval "$line" | jq -r '.next[] | select(test("stop_etcd"))')" && continue ;;
+                  *'4. Start the quorum:'*) each_etcd start_quorum $(running_nodes) ;;
+                  *'6. Start all members:'*) each_etcd start_all $(running_nodes) ;;
+                  '' | '# '*) echo "Ended: $(echo "$report" | jq -r .outcome) $line" && return ;;
+                  *commands.sh*) eval "$line" ;;
+                  *)
+                    report=$(eval "$line")
+                    line=$(echo "$report" | jq -r '.next[0] // empty') && continue ;;
+                esac </dev/null
+                line=$check
               done
               return 1
             }\
