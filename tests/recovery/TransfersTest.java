@@ -24,7 +24,10 @@ class TransfersTest {
             . runbooks/commands.sh && . runbooks/on-a-node.sh && close_ssh_session || exit
             mount_points() { echo "$HERE/volume"; }
             on_node() { shift && eval "$*"; }
-            pipe_to_inbox() ( cd "$(open_inbox "$2")" && tee -a "$HERE/sent" | eval "$3" )
+            pipe_to_inbox() (
+              cd "$(open_inbox "$2")" && cat >"$HERE/last" || exit
+              cat "$HERE/last" >>"$HERE/sent" && eval "$3" <"$HERE/last"
+            )
             stage_member() { cmp "$HERE/data/member/snap/db" "$HERE/volume/etcd-ops/inbox/db"; }
             replay_inbox() { diff -r "$HERE/data" "$HERE/volume/etcd-ops/inbox/data" >&2; }
             member=$HERE/volume/data/token/member && mkdir -p "$member/snap" "$member/wal" || exit
