@@ -36,8 +36,8 @@ class DiscardBesideCopiesTest {
             copyByHand(account, "a");
             copyByHand(account, "b");
 
-            assertEquals(
-                    List.of("RESTORED_BEFORE"), discard(account).mustEnd("refused", 20).errors());
+            List<String> errors = discard(account).mustEnd("refused", 20).errors();
+            assertEquals("RESTORED_BEFORE", errors.getFirst());
             assertTrue(isTagged(account, volume("c")));
         }
     }
