@@ -154,8 +154,9 @@ class CatalogTest {
             assertEquals(20, ended.code(), ended.err());
             JsonNode report = new ObjectMapper().readTree(ended.out());
             assertEquals("lost", report.get("outcome").asString());
-            assertTrue(report.at("/next/0").asString().startsWith("jbang snapshot-all@ops "), ended.out());
-            assertTrue(pages(ended.out()).contains("quorum-lost"), ended.out());
+            assertTrue(pages(ended.out()).containsAll(List.of("export-a-survivor", "quorum-lost")), ended.out());
+            String hint = Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--no-such").err();
+            assertTrue(hint.contains("Try: jbang verify-quorum-volumes@ops "), hint);
             assertVersion(Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--version"));
         }
     }
