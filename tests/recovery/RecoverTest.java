@@ -339,11 +339,10 @@ class RecoverTest extends RecoverFixture {
     }
 
     @Test
-    void the_printed_steps_replace_a_lost_member() {
+    void the_check_names_the_page_that_replaces_a_lost_member() {
         start(HEALTHY.without(main("c")));
         Harness.Ran ran = account.verify();
-        assertTrue(
-                ran.texts("way", "does").toString().contains("replace the lost member"), ran.out());
+        assertTrue(ran.next().getFirst().contains("one-member-volume-lost.md"), ran.out());
     }
 
     @Test
@@ -550,8 +549,8 @@ class RecoverTest extends RecoverFixture {
     void the_table_of_verify_names_recover_first_if_it_applies(String world, boolean applies) {
         start(Worlds.named(world).without(main("b")).without(main("c")));
         String table = account.harness().verify("-o", "table").out();
-        assertEquals(applies, table.split("jbang ")[1].startsWith("recover --cluster " + C), table);
-        assertTrue(account.verify().next().get(0).contains("snapshot-all"));
+        assertEquals(applies, table.contains("jbang recover --cluster " + C), table);
+        assertTrue(account.verify().next().getFirst().startsWith("# Read runbooks/"), table);
     }
 
     @Test
