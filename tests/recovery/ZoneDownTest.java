@@ -66,10 +66,10 @@ class ZoneDownTest extends RecoverFixture {
         volumes.forEach(volume -> account.cloud().fail(volume, down));
     }
 
-    /** Runs the printed snapshot-all, and returns the command that it offers. */
-    private String offerOf(String snapshotAll) {
-        assertTrue(snapshotAll.contains(" snapshot-all "), snapshotAll);
-        Harness.Ran failed = harness().paste(snapshotAll + " -o table");
+    /** Runs the snapshot-all of the named section, and returns the command that it offers. */
+    private String offerOf(String section) {
+        assertTrue(section.contains("Read the volumes"), section);
+        Harness.Ran failed = harness().snapshotAll("--cluster", C, "-o", "table");
         String screen = failed.out().replaceAll("\\s+", " ");
         assertTrue(screen.contains("LOSES the writes that only these volumes have"), screen);
         assertFalse(screen.substring(screen.lastIndexOf(" Next ")).contains("--failed"), screen);
@@ -98,10 +98,11 @@ class ZoneDownTest extends RecoverFixture {
         Harness.Ran steps = harness().paste(offer + " -o table");
         assertTrue(steps.out().contains("At worst, all writes since then"), steps.shown());
         assertEquals(List.of(), account.made());
-        assertTrue(harness().paste(offer).next().get(0).contains("stop_etcd"));
+        assertTrue(harness().paste(offer).next().get(0).contains("manual-restore.md"));
         detachSurvivors();
 
-        String restore = harness().paste(offer).next().get(0);
+        String restore =
+                offer.replace("verify-quorum-volumes", "restore-volume --etcd main,events");
         Harness.Ran plan = harness().paste(restore).mustEnd("planned", 0);
         harness().paste(plan.next().get(0)).mustEnd("done", 0);
 
