@@ -119,7 +119,7 @@ final class NodeZones {
 
     /** The zone of the member's running node, even if its instance group has moved. */
     private Optional<String> ofRunningNode(String member) {
-        SortedSet<String> zones = ledger.zonesOfNode(status.etcd(), member);
+        SortedSet<String> zones = zonesOfNode(member);
         if (zones.isEmpty()) {
             zones = ofAttachedVolumes(member);
             zones.removeIf(zone -> !status.isAwaitedIn(zone, facts));
@@ -136,7 +136,7 @@ final class NodeZones {
         if (pinned.containsKey(member)) {
             return new TreeSet<>(Set.of(pinned.get(member)));
         }
-        SortedSet<String> ofNode = ledger.zonesOfNode(status.etcd(), member);
+        SortedSet<String> ofNode = zonesOfNode(member);
         if (!ofNode.isEmpty()) {
             return ofNode;
         }
@@ -162,6 +162,29 @@ final class NodeZones {
             return sharedZone();
         }
         return zones.isEmpty() || isOneOfThem ? named : zones;
+    }
+
+    /** A node runs one member of each etcd cluster, so the last member gets the last free node. */
+    private SortedSet<String> zonesOfNode(String member) {
+        SortedSet<String> awaited = new TreeSet<>();
+        if (isLastAndItsNodeTaken(member)) {
+            facts.runningNodes(ledger.cluster()).forEach(node -> awaited.add(node.zone()));
+            awaited.removeIf(zone -> !status.isAwaitedIn(zone, facts));
+        }
+        return awaited.size() == 1 ? awaited : ledger.zonesOfNode(status.etcd(), member);
+    }
+
+    /** Whether all other members run, and one of them on the node that has this one's volumes. */
+    private boolean isLastAndItsNodeTaken(String member) {
+        List<String> taken =
+                status.running(facts).stream()
+                        .filter(other -> !other.name().equals(member))
+                        .flatMap(other -> other.volume().orElseThrow().attachedTo().stream())
+                        .toList();
+        return taken.size() == status.members().size() - 1
+                && volumesOf(member).stream()
+                        .flatMap(volume -> volume.attachedTo().stream())
+                        .anyMatch(taken::contains);
     }
 
     /** The cluster's only zone, if a quorum of members shows that it has just one. */
