@@ -40,6 +40,7 @@ record SuspectVolumes(Facts facts, EtcdCluster etcd) {
         }
         List<Claim> suspect = new ArrayList<>(etcd.claimsNotRetired());
         suspect.removeIf(claim -> !claim.volume().isReadable() || isTrusted(claim));
+        suspect.removeIf(claim -> facts.health(claim.volume()).isLost());
         Predicate<Member> isTrusted = m -> m.counted() && !suspect.containsAll(m.claims());
         if (etcd.serving(facts).count(isTrusted) >= etcd.quorum()) {
             suspect.removeIf(this::isDispensable);
