@@ -255,7 +255,9 @@ class RecoverTest extends RecoverFixture {
 
     @Test
     void it_stops_if_the_survivor_is_lost_after_the_confirmation() {
-        start(LOST);
+        World three = Worlds.named("three-masters");
+        Instant takenAt = Instant.now().minusSeconds(900);
+        start(three.plus(Worlds.set("s1", three, takenAt)).without(main("b")).without(main("c")));
         nodes.on("restore_support").answer("restore");
         nodes.on("stop_api_servers").nth(1).after(call -> loseMain("a"));
         assertEquals(List.of("LOSS_NOT_CONFIRMED"), recover("--yes").errors());
