@@ -1743,7 +1743,10 @@ scan_wal() ( # file, [newest, newest_or_full or holes]
             if (++records <= 2) return type == (records == 1 ? 4 : 1)
             first = field(8); term = field(16); number = field(24)
             if (type == 5) { if (first > last) last = first; return number < 0 }
-            if (type == 3) { held = sprintf("commit %.0f", number > 0 ? number : 0); return cursor == bytes }
+            if (type == 3) {
+                held = sprintf("commit %.0f", number > 0 ? number : 0); may_be_torn = last && word == zero
+                return cursor == bytes
+            }
             is_request = field(34) > 0
             if (type != 2 || number < 1 || first > 2 || !is_request && cursor != bytes) return 0
             is_out_of_order = last_term && number != last + 1 && (number > last || term == last_term)

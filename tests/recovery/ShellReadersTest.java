@@ -159,6 +159,10 @@ class ShellReadersTest {
         }
         if (kind > 1) {
             random.nextBytes(other);
+        } else {
+            // A disk loses whole sectors, so its zeros begin at a word. Only the CRC could tell
+            // zeros that begin in a record's last word from the end of the file.
+            from -= from % Long.BYTES;
         }
         byte[] bytes = intact.clone();
         System.arraycopy(other, 0, bytes, from, other.length);
@@ -305,5 +309,24 @@ class ShellReadersTest {
 
         assertFalse(inJava(intact.member).isComplete);
         assertFalse(inShell(intact.member).isComplete);
+    }
+
+    @Test
+    void zeros_up_to_the_end_are_damage_if_they_begin_in_a_commit() throws Exception {
+        Intact intact = versions.get(0);
+        ByteBuffer frames = ByteBuffer.wrap(intact.wal).order(ByteOrder.LITTLE_ENDIAN);
+        int commits = 0;
+        for (int at = 0, end; frames.getInt(at) != 0; at = end) {
+            end = at + 8 + (frames.getInt(at) + 7) / 8 * 8;
+            // Its last word can have only the end of the index, so zeros leave it well-formed.
+            if (intact.wal[at + 9] == LogRecords.STATE) {
+                byte[] bytes = intact.wal.clone();
+                Arrays.fill(bytes, end - 8, bytes.length, (byte) 0);
+                Files.write(intact.member.volume.resolve(WAL), bytes);
+                assertFalse(inShell(intact.member).isComplete, "the record at " + at);
+                commits++;
+            }
+        }
+        assertTrue(commits > 0);
     }
 }
