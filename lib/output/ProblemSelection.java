@@ -110,11 +110,14 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
         if (problem.is(ProblemCode.OVERRIDDEN)) {
             return report.outcome() == Outcome.REFUSED;
         }
-        boolean isOfManyClusters = report.clusters().size() > 1;
+        if (problem.severity() != Problem.Severity.NOTE) {
+            return false;
+        }
+        if (report.clusters().size() > 1) {
+            return true;
+        }
         boolean isOfPlan = report.outcome() == Outcome.DONE && problem.is(OF_PLAN);
-        boolean isGeneral =
-                isOfManyClusters || isShort && (isOfPlan || problem.resource().isEmpty());
-        return isGeneral && problem.severity() == Problem.Severity.NOTE;
+        return isShort && (isOfPlan || problem.resource().isEmpty());
     }
 
     /** Groups these problems, without the minor ones. */

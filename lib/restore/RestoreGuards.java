@@ -6,7 +6,6 @@ import account.Trace;
 import account.Volume;
 
 import cluster.CommandWords;
-import cluster.EtcdCluster;
 import cluster.EtcdCluster.Claim;
 import cluster.EtcdCluster.Member;
 import cluster.Facts;
@@ -194,12 +193,13 @@ final class RestoreGuards {
 
     /** Whether the snapshots or the survivors may be those of removed members. */
     private boolean isMembershipUnclear() {
-        EtcdCluster status = plan.status();
-        boolean areSurvivorsUnclear =
-                !status.membersPossible().isEmpty()
-                        || !request.members().containsAll(request.survivors().members());
-        return !status.agreed()
-                && (areSnapshotsUnclear() || areSurvivorsUnclear && !request.discardsSurvivors());
+        return !plan.status().agreed() && (areSnapshotsUnclear() || keepsUnclearSurvivors());
+    }
+
+    private boolean keepsUnclearSurvivors() {
+        boolean areListed = request.members().containsAll(request.survivors().members());
+        boolean areClear = areListed && plan.status().membersPossible().isEmpty();
+        return !areClear && !request.discardsSurvivors();
     }
 
     private boolean areSnapshotsUnclear() {

@@ -5,7 +5,8 @@ package tags;
  * ({@code tags.Reason.Code}).
  */
 public enum ProblemCode implements ReportCode {
-    START_ORDER("these members must elect a leader before the others start",
+    START_ORDER("some members must elect a leader before the others start. A change is refused if volumes without the latest writes"
+            + " could then elect one",
             "start the newest quorum, wait for a leader, then start the rest"),
     CLUSTER_UNSEEN("the cluster has no etcd volumes in this region",
             "check the account and region. If the cluster was deleted, see runbooks/cluster-deleted.md"),

@@ -40,7 +40,7 @@ record RunbookLine(String text) {
                     "\"\\$TRIAL.invalid\"| NAME\\b", " \\$KOPS_CLUSTER_NAME",
                     " s3://BUCKET", " \\$KOPS_STATE_STORE",
                     " SET\\b", " \\$SET",
-                    " SNAP(SHOT)?\\b", " \\$SNAP",
+                    " SNAP(SHOT)?\\b(\\.\\.\\.)?", " \\$SNAP",
                     " vol-\\.\\.\\.", " \\$VOLUME",
                     " i-\\.\\.\\.", " \\$NODE");
 

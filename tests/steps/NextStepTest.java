@@ -7,40 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import account.Instance;
 import account.Snapshot;
 import account.Volume;
-
 import cluster.Clusters;
 import cluster.Content;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
-
 import history.Position;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import report.Problem;
-
-import restore.Proposal;
-import restore.Proposals;
-
-import sets.SnapshotPlan;
-import sets.SnapshotSet;
-import sets.SnapshotSets;
-import sets.SnapshotTags;
-
-import support.AllFindings;
-import support.Attached;
-
-import tags.EtcdTag;
-import tags.Generation;
-import tags.LiveTags;
-import tags.Membership;
-import tags.OwnTags;
-import tags.ProblemCode;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,6 +22,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import report.Problem;
+import restore.Proposal;
+import restore.Proposals;
+import sets.SnapshotPlan;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+import sets.SnapshotTags;
+import steps.NextStep;
+import steps.RestartAfterRetag;
+import steps.Step;
+import steps.StopFirst;
+import support.AllFindings;
+import support.Attached;
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.ProblemCode;
 
 /**
  * Rows of the table and refusals that prevent data loss, and that randomised testing rarely
@@ -188,11 +183,7 @@ class NextStepTest {
         Volume running = add(attached(volume("main", "a", "", 900), "a"));
         add(volume("main", "a", "", 800));
         add(attached(volume("main", "b", "", 900), "b"));
-        Function<Facts, Proposal> retire =
-                at -> new Proposals(at, CLUSTER, List.of()).ofSpare(running.id());
-        assertEquals(
-                Optional.of("a running quorum needs that node"),
-                StopFirst.of(retire.apply(facts()), retire).orElseThrow().obstacle());
+        assertNodeIsNeeded(running);
     }
 
     @Test
@@ -201,8 +192,12 @@ class NextStepTest {
         read(older, "a", wal("a", 10));
         read(add(volume("main", "a", "snap-unknown", 800)), "a", wal("a", 20));
         read(add(attached(volume("main", "b", "", 900), "b")), "b", wal("b", 10));
+        assertNodeIsNeeded(older);
+    }
+
+    private void assertNodeIsNeeded(Volume toRetire) {
         Function<Facts, Proposal> retire =
-                at -> new Proposals(at, CLUSTER, List.of()).ofSpare(older.id());
+                at -> new Proposals(at, CLUSTER, List.of()).ofSpare(toRetire.id());
         assertEquals(
                 Optional.of("a running quorum needs that node"),
                 StopFirst.of(retire.apply(facts()), retire).orElseThrow().obstacle());
