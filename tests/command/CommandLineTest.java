@@ -69,7 +69,7 @@ class CommandLineTest {
     void after_ctrl_c_the_same_command_finishes_the_set() throws Exception {
         try (Cloud cloud = whereSnapshotsTakeAnHour()) {
             assertEquals(130, interrupted(cloud).code());
-            cloud.clock().advance(Duration.ofHours(2));
+            cloud.clock().advance(Duration.ofMinutes(55));
             Harness.Ran again = Harness.in(cloud).snapshotAll("--set", "tonight");
             assertEquals(0, again.code(), again.err());
             assertEquals("restorable", again.texts("sets", "verdict").get(0));

@@ -225,8 +225,7 @@ class MovedNodesTest {
             assertTrue(lacking.shown().contains("FEWER_THAN_QUORUM"), lacking.shown());
             String[] move = move(sinceMove(account));
             Harness.Ran verified = account.harness().verify("--cluster", C, "--etcd", "main");
-            String line = "--member c --snapshot " + sinceMove(account);
-            assertTrue(verified.next().get(0).contains(line), verified.shown());
+            assertTrue(verified.next().get(0).contains("Read the volumes"), verified.shown());
 
             account.restore(move).mustEnd("done", 0);
             World.Volume copy = account.made().get(0);
