@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Chooses the problems that a screen shows, and their order if it is too short for all. */
@@ -77,7 +78,7 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
     }
 
     private boolean isSaidElsewhere(Problem problem) {
-        if (problem.is(Reason.Code.DUPLICATE_NAME)) {
+        if (problem.is(Reason.Code.DUPLICATE_NAME) && !isRefusal(problem)) {
             return report.problems().stream()
                     .filter(other -> other.is(Reason.Code.DUPLICATE_MEMBER))
                     .anyMatch(other -> other.resource().contains(problem.resource()));
@@ -91,6 +92,10 @@ record ProblemSelection(EtcdReport report, boolean isVerbose, boolean isShort) {
         }
         // The member's own line says that it has no volume.
         return problem.is(Reason.Code.NO_VOLUME);
+    }
+
+    private boolean isRefusal(Problem problem) {
+        return report.outcome() == Outcome.REFUSED && report.cause().equals(Optional.of(problem));
     }
 
     private static boolean isOfWrongTag(Problem problem) {

@@ -342,10 +342,8 @@ public final class Restore {
                 tagged.add(idOf(change));
             }
         }
-        List<Problem> refusals = new ArrayList<>();
-        if (!plan().open(before).isEmpty()) {
-            refusals.addAll(predicted.duplicates(tagged, Reason.Code.DUPLICATE_NAME));
-        }
+        List<Problem> refusals =
+                new ArrayList<>(predicted.duplicates(tagged, Reason.Code.DUPLICATE_NAME));
         if (hasPassedGuards && refusals.isEmpty()) {
             refusals.addAll(predicted.refusals());
         }
