@@ -62,6 +62,11 @@ public final class RecoverySection {
         pointsAfterStop.addAll(more);
     }
 
+    /** Whether the screen shows a recovery point. */
+    synchronized boolean hasPoints() {
+        return !points.isEmpty() || !pointsAfterStop.isEmpty();
+    }
+
     synchronized List<RecoveryPoint> pointsAfterStop() {
         return List.copyOf(pointsAfterStop);
     }

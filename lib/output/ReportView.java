@@ -190,8 +190,7 @@ public record ReportView(EtcdReport report, boolean isVerbose) {
     /** The recovery point already names the snapshot set of a restore. */
     private boolean isWorthARow(SnapshotSet set, Set<String> changed) {
         boolean isNamed =
-                !report.recovery().points().isEmpty()
-                        && set.verdict() == SnapshotSet.Verdict.RESTORABLE;
+                report.recovery().hasPoints() && set.verdict() == SnapshotSet.Verdict.RESTORABLE;
         return !isNamed && (changed.isEmpty() || changed.contains(set.etcd()));
     }
 

@@ -117,7 +117,7 @@ class SurvivorsTest {
             assertTrue(incident.etcd("etcd-b").keys("/since/").containsAll(since.ackedBefore(Instant.MAX)));
             Harness.Ran rest = tool.restoreVolume(RestoreFixture.with(restore, "--stage", "rest")).mustEnd("refused", 20);
             assertTrue(rest.errors().contains("MEMBER_REPLACED"), rest.shown());
-            assertTrue(rest.json().get("way").toString().contains("--member a --empty"), rest.shown());
+            assertTrue(rest.next().getFirst().contains("one-member-volume-lost.md"), rest.shown());
         }
     }
 
