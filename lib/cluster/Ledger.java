@@ -474,10 +474,9 @@ public final class Ledger {
      */
     boolean mayBeOutdated(Volume tagged, Volume untagged) {
         boolean areFree = tagged.isFree() && untagged.isFree();
-        boolean isOlder =
-                facts.copiedAt(tagged, untagged).isPresent()
-                        || tagged.createdAt().isBefore(untagged.createdAt());
-        return areFree && isOlder && tagged.zone().equals(untagged.zone());
+        boolean isCopy = facts.copiedAt(tagged, untagged).isPresent();
+        boolean isOlder = tagged.createdAt().isBefore(untagged.createdAt());
+        return areFree && (isCopy || isOlder && tagged.zone().equals(untagged.zone()));
     }
 
     /** Whether the untagged volume's node had a tagged volume of the etcd cluster first. */

@@ -10,9 +10,12 @@ import cluster.QuorumJudgement;
 import report.Problem;
 
 import tags.EtcdTag;
+import tags.LiveTags;
 import tags.ProblemCode;
 import tags.Reader;
+import tags.VolumeName;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,14 +77,32 @@ record LateStarter(TagFixes.Fix fix, String cluster, List<String> first) {
         return etcd.running(facts).contains(member) || etcd.isAwaitedIn(member.zone(), facts);
     }
 
-    /** What cannot wait: it loses an etcd tag that names another member, who may need it now. */
-    static Optional<TagFixes.Fix> firstPart(TagFixes.Fix fix) {
-        List<PlannedChange> removals =
-                fix.changes().stream()
-                        .filter(change -> change.action() == PlannedChange.Action.UNTAG)
-                        .filter(change -> change.before().containsKey(EtcdTag.key(fix.etcd())))
-                        .toList();
-        return removals.isEmpty() ? Optional.empty() : Optional.of(fix.with(removals));
+    /**
+     * What cannot wait: it loses the etcd tag and Name of another member, who may need them now.
+     */
+    Optional<TagFixes.Fix> firstPart(TagFixes.Fix repair) {
+        boolean hasOtherName =
+                VolumeName.of(repair.volume())
+                        .map(VolumeName::member)
+                        .filter(first::contains)
+                        .isPresent();
+        List<PlannedChange> changes = new ArrayList<>();
+        for (PlannedChange change : repair.changes()) {
+            boolean isRemoval = change.action() == PlannedChange.Action.UNTAG;
+            if (isRemoval && change.before().containsKey(EtcdTag.key(repair.etcd()))) {
+                changes.add(change);
+            } else if (hasOtherName && change.after().containsKey(LiveTags.NAME)) {
+                Map<String, String> name = Map.of(LiveTags.NAME, change.after().get(LiveTags.NAME));
+                changes.add(
+                        PlannedChange.tag(
+                                repair.volume(),
+                                repair.etcd(),
+                                repair.member(),
+                                change.reason(),
+                                name));
+            }
+        }
+        return changes.isEmpty() ? Optional.empty() : Optional.of(repair.with(changes));
     }
 
     Problem warning() {

@@ -132,7 +132,7 @@ public final class TagFixes {
         }
         this.late = begun.map(first -> first.late).orElseGet(this::lateStarters);
         for (String id : late.keySet()) {
-            fixes.computeIfPresent(id, (same, fix) -> LateStarter.firstPart(fix).orElse(null));
+            fixes.computeIfPresent(id, (same, fix) -> late.get(id).firstPart(fix).orElse(null));
         }
     }
 

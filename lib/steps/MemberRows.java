@@ -134,7 +134,19 @@ record MemberRows(Situation now, Facts facts) {
         if (ready.isEmpty() || !areEnough) {
             return Optional.empty();
         }
-        boolean areAll = etcd.running(facts).size() + ready.size() == etcd.members().size();
+        int starting = etcd.running(facts).size() + ready.size();
+        long tagged =
+                etcd.claimsNotRetired().stream()
+                        .filter(claim -> claim.volume().isTaggedFor(etcd.etcd()))
+                        .count();
+        boolean areAll = starting == etcd.members().size();
+        if (!areAll && quorum.voters() < etcd.quorum() && tagged > starting) {
+            // The other sections start every node, also one with a volume that must wait.
+            String zones = ready.stream().map(Member::zone).collect(Collectors.joining(" "));
+            return Optional.of(
+                    Section.START_IN_ORDER.read(
+                            "the usable volumes of " + etcd.etcd() + " are in " + zones));
+        }
         Section section = areAll ? Section.START_ALL : Section.START_QUORUM;
         return Optional.of(section.read("members of " + etcd.etcd() + " have not been started"));
     }

@@ -17,6 +17,7 @@ import tags.LiveTags;
 import tags.Reason;
 import tags.Reason.Code;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,17 +63,25 @@ record Readings(QuorumJudgement judgement, boolean isInspected) {
         return isFromKops && !faults.isEmpty() && TAG_FAULTS.containsAll(faults);
     }
 
-    /** The volumes that snapshot-all takes. It reads no data, so it may know fewer than we do. */
+    /**
+     * The volumes that snapshot-all is sure to take. It reads no data, and not always the cluster
+     * spec, so it may know fewer than we do.
+     */
     private List<Volume> readable(EtcdCluster etcd) {
-        QuorumJudgement unread = judgement.at(facts().withContents(Map.of()));
-        List<String> taken =
-                SnapshotPlan.sources(unread.clusters(), unread.judge(Set.of())).stream()
-                        .map(source -> source.volume().id())
-                        .toList();
+        Facts unread = facts().withContents(Map.of());
+        List<String> taken = new ArrayList<>(snapshotSources(unread));
+        taken.retainAll(snapshotSources(unread.withSpecified(Map.of())));
         return etcd.claimsNotRetired().stream()
                 .map(Claim::volume)
                 .filter(volume -> volume.isReadable() && taken.contains(volume.id()))
                 .filter(volume -> !facts().health(volume).isLost())
+                .toList();
+    }
+
+    private List<String> snapshotSources(Facts known) {
+        QuorumJudgement judged = judgement.at(known);
+        return SnapshotPlan.sources(judged.clusters(), judged.judge(Set.of())).stream()
+                .map(source -> source.volume().id())
                 .toList();
     }
 

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +48,9 @@ public final class RestartAfterRetag {
     /** By etcd cluster, the nodes where its etcd-manager has mounted a volume of another one. */
     private final SortedMap<String, SortedSet<String>> misled = new TreeMap<>();
 
+    /** The volumes that were tagged for another etcd cluster. */
+    private final Set<String> moved = new HashSet<>();
+
     private boolean needsStartOrder;
 
     private RestartAfterRetag(Ledger ledger) {
@@ -58,6 +63,10 @@ public final class RestartAfterRetag {
      */
     public static List<Step> steps(List<PlannedChange> done, Ledger ledger, Instant now) {
         RestartAfterRetag tags = new RestartAfterRetag(ledger);
+        done.stream()
+                .filter(change -> !formerEtcds(change).isEmpty())
+                .forEach(change -> tags.moved.add(change.resource()));
+
         for (PlannedChange change : done) {
             if (!tags.isAttachedSinceRetag(change, done, now)) {
                 tags.track(change);
@@ -119,13 +128,18 @@ public final class RestartAfterRetag {
      * left alone if its node has another volume on which it could be serving.
      */
     private void trackOtherEtcds(PlannedChange change, String node) {
-        for (String etcd : EtcdTag.KNOWN_ETCDS) {
-            boolean isRemoved =
-                    !etcd.equals(change.etcd()) && change.before().containsKey(EtcdTag.key(etcd));
-            if (isRemoved && exists(etcd) && !mayServe(node, etcd)) {
+        for (String etcd : formerEtcds(change)) {
+            if (exists(etcd) && !mayServe(node, etcd)) {
                 misled.computeIfAbsent(etcd, any -> new TreeSet<>()).add(node);
             }
         }
+    }
+
+    private static List<String> formerEtcds(PlannedChange change) {
+        return EtcdTag.KNOWN_ETCDS.stream()
+                .filter(etcd -> !etcd.equals(change.etcd()))
+                .filter(etcd -> change.before().containsKey(EtcdTag.key(etcd)))
+                .toList();
     }
 
     private boolean exists(String etcd) {
@@ -135,7 +149,7 @@ public final class RestartAfterRetag {
     private boolean mayServe(String node, String etcd) {
         return ledger.facts().volumes().stream()
                 .filter(volume -> volume.attachedTo().equals(Optional.of(node)))
-                .anyMatch(volume -> ledger.mayBeOf(volume, etcd));
+                .anyMatch(volume -> ledger.mayBeOf(volume, etcd) && !moved.contains(volume.id()));
     }
 
     /** Restored data has never run under a name that no member has, so it must start in order. */
@@ -186,9 +200,12 @@ public final class RestartAfterRetag {
             etcds.removeAll(misled.keySet());
             steps.addAll(starts());
         }
-        // A step for several etcd clusters would also stop members that serve.
-        misled.forEach((etcd, nodes) ->
-                steps.add(new Step.OnNodes("stop_etcd", nodes, Set.of(etcd), REREADS)));
+        // A step for the nodes of several etcd clusters would also stop members that serve.
+        Map<Set<String>, Set<String>> byNodes = new LinkedHashMap<>();
+        misled.forEach(
+                (etcd, nodes) -> byNodes.computeIfAbsent(nodes, _ -> new TreeSet<>()).add(etcd));
+        byNodes.forEach(
+                (nodes, of) -> steps.add(new Step.OnNodes("stop_etcd", nodes, of, REREADS)));
         return steps;
     }
 
