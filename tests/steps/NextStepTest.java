@@ -7,12 +7,40 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import account.Instance;
 import account.Snapshot;
 import account.Volume;
+
 import cluster.Clusters;
 import cluster.Content;
 import cluster.Facts;
 import cluster.Ledger;
 import cluster.QuorumJudgement;
+
 import history.Position;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import report.Problem;
+
+import restore.Proposal;
+import restore.Proposals;
+
+import sets.SnapshotPlan;
+import sets.SnapshotSet;
+import sets.SnapshotSets;
+import sets.SnapshotTags;
+
+import support.AllFindings;
+import support.Attached;
+
+import tags.EtcdTag;
+import tags.Generation;
+import tags.LiveTags;
+import tags.Membership;
+import tags.OwnTags;
+import tags.ProblemCode;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,29 +50,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import report.Problem;
-import restore.Proposal;
-import restore.Proposals;
-import sets.SnapshotPlan;
-import sets.SnapshotSet;
-import sets.SnapshotSets;
-import sets.SnapshotTags;
-import steps.NextStep;
-import steps.RestartAfterRetag;
-import steps.Step;
-import steps.StopFirst;
-import support.AllFindings;
-import support.Attached;
-import tags.EtcdTag;
-import tags.Generation;
-import tags.LiveTags;
-import tags.Membership;
-import tags.OwnTags;
-import tags.ProblemCode;
 
 /**
  * Rows of the table and refusals that prevent data loss, and that randomised testing rarely
