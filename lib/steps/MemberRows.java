@@ -135,9 +135,12 @@ record MemberRows(Situation now, Facts facts) {
             return Optional.empty();
         }
         int starting = etcd.running(facts).size() + ready.size();
+        List<String> nodeZones =
+                facts.runningNodes(now.cluster()).stream().map(Instance::zone).toList();
         long tagged =
                 etcd.claimsNotRetired().stream()
-                        .filter(claim -> claim.volume().isTaggedFor(etcd.etcd()))
+                        .map(Claim::volume)
+                        .filter(it -> it.isTaggedFor(etcd.etcd()) && nodeZones.contains(it.zone()))
                         .count();
         boolean areAll = starting == etcd.members().size();
         if (!areAll && quorum.voters() < etcd.quorum() && tagged > starting) {
