@@ -475,8 +475,10 @@ public final class Ledger {
     boolean mayBeOutdated(Volume tagged, Volume untagged) {
         boolean areFree = tagged.isFree() && untagged.isFree();
         boolean isCopy = facts.copiedAt(tagged, untagged).isPresent();
-        boolean isOlder = tagged.createdAt().isBefore(untagged.createdAt());
-        return areFree && (isCopy || isOlder && tagged.zone().equals(untagged.zone()));
+        boolean isLaterInSameZone =
+                tagged.createdAt().isBefore(untagged.createdAt())
+                        && tagged.zone().equals(untagged.zone());
+        return areFree && (isCopy || isLaterInSameZone);
     }
 
     /** Whether the untagged volume's node had a tagged volume of the etcd cluster first. */

@@ -135,15 +135,9 @@ record MemberRows(Situation now, Facts facts) {
             return Optional.empty();
         }
         int starting = etcd.running(facts).size() + ready.size();
-        List<String> nodeZones =
-                facts.runningNodes(now.cluster()).stream().map(Instance::zone).toList();
-        long tagged =
-                etcd.claimsNotRetired().stream()
-                        .map(Claim::volume)
-                        .filter(it -> it.isTaggedFor(etcd.etcd()) && nodeZones.contains(it.zone()))
-                        .count();
         boolean areAll = starting == etcd.members().size();
-        if (!areAll && quorum.voters() < etcd.quorum() && tagged > starting) {
+        boolean mustWait = quorum.voters() < etcd.quorum() && attachable(etcd) > starting;
+        if (!areAll && mustWait) {
             // The other sections start every node, also one with a volume that must wait.
             String zones = ready.stream().map(Member::zone).collect(Collectors.joining(" "));
             return Optional.of(
@@ -152,6 +146,16 @@ record MemberRows(Situation now, Facts facts) {
         }
         Section section = areAll ? Section.START_ALL : Section.START_QUORUM;
         return Optional.of(section.read("members of " + etcd.etcd() + " have not been started"));
+    }
+
+    /** How many tagged volumes are in the availability zone of a running node. */
+    private long attachable(EtcdCluster etcd) {
+        List<String> nodeZones =
+                facts.runningNodes(now.cluster()).stream().map(Instance::zone).toList();
+        return etcd.claimsNotRetired().stream()
+                .map(Claim::volume)
+                .filter(it -> it.isTaggedFor(etcd.etcd()) && nodeZones.contains(it.zone()))
+                .count();
     }
 
     Optional<Step> lostMember(EtcdCluster etcd) {
