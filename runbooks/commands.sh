@@ -681,13 +681,13 @@ check_nothing_restored() ( # output of pending_restores, output of noted_volumes
         $2 ~ /^data-trashcan/ && $3 > issued - 86400 { print $1 ": Data was moved to " $2 " at", $4, $5, $6 }
         $2 == "unfinished" { print $1 ": etcd-manager was forming a new cluster" }') || exit
     if [ -n "$changes" ]; then
-        printf '%s\n' "$changes" "DO NOT START ETCD: its data may be empty now. See runbooks/pending-restore-command.md" >&2 && exit 1
+        printf '%s\n' "$changes" "DO NOT START ETCD: its data may be empty now. See runbooks/restore-s3-backup.md, Cancel a pending restore" >&2 && exit 1
     fi
     unread=$(for volume; do printf '%s\n' "$noted" | grep -qx "$volume read" || echo "$volume"; done)
     [ -n "$noted$unread" ] || unread='any volume'
     [ -n "$unread" ] || exit 0
     echo "The command is deleted. It is unknown whether the restore had begun, because no node has read" $unread >&2
-    echo "DO NOT START ETCD by hand. See runbooks/pending-restore-command.md" >&2 && exit 1
+    echo "DO NOT START ETCD by hand. See runbooks/restore-s3-backup.md, Cancel a pending restore" >&2 && exit 1
 )
 
 # The old data serves on for half a minute after the command. The restored data has a new cluster id.
@@ -924,7 +924,7 @@ check_backup_store() ( # node...
     listing=$(run_aws s3 ls --recursive "${marker%/*}/" 2>&1) || [ -z "$listing" ] || unchecked "$(one_line "$listing")"
     if printf '%s\n' "$listing" | grep -q '/_command\.json$'; then
         refuse "${ETCD:-main} was NOT started: a restore command is pending, and would overwrite its data." \
-            'See runbooks/pending-restore-command.md, Procedure. Then repeat this step'
+            'See runbooks/restore-s3-backup.md, Cancel a pending restore. Then repeat this step'
     fi
     printf '%s\n' "$listing" | grep -q '/control/etcd-cluster-created$' ||
         refuse "${ETCD:-main} was NOT started: etcd-cluster-created is missing, so etcd-manager would move its data to data-trashcan." \

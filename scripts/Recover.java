@@ -73,10 +73,10 @@ import java.util.Optional;
             "No data is changed without --yes or a confirmation on a terminal.",
             "On a healthy cluster, it checks whether a recovery from this machine would work.",
             "",
-            "EXPERIMENTAL: it has run only against a simulated AWS. Of two histories it keeps the "
-                    + "one that was written last, even if an accident began it. It deletes no "
-                    + "data. Before you type yes, check the account, the last write of the kept "
-                    + "copy, and each copy with other writes."
+            "EXPERIMENTAL: it has run only against a simulated AWS. It deletes no data. If etcd "
+                    + "was reset or restored by mistake and has taken writes since, recover may "
+                    + "keep that data, because it is the newest. Before you type yes, check the "
+                    + "account, the time of the last write, and each row named Other writes."
         },
         exitCodeList = {
             "0:the plan was shown, the recovery was finished or aborted, or the cluster is "

@@ -41,7 +41,6 @@ public final class Danger {
         if (worst.verdict() != Verdict.LOST) {
             return "runbooks/volumes-not-mounted.md";
         }
-        boolean isSingle = worst.membersExpected().size() == 1;
-        return isSingle ? "runbooks/single-master.md" : "runbooks/quorum-lost.md";
+        return "runbooks/quorum-lost.md";
     }
 }

@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
  *
  * <p>A name is <i>confirmed</i> if kops or etcd has written it, and not a person. A zone that is
  * not confirmed is a mistake. If no name at all is confirmed, only the form of the tags is left.
+ *
+ * <p>Without the state store, a cluster of one member can therefore be healthy although its tag has
+ * the zone, and its spec has the letter.
  */
 final class ExampleValues {
     private static final Predicate<String> ZONE =

@@ -23,6 +23,9 @@ import java.util.Optional;
  * The newest snapshot of a lost volume, if no remaining volume has its writes. That is so if the
  * members were restored from earlier snapshots, or went back to the volumes that they had before.
  *
+ * <p>It is noticed only while the snapshot that was restored exists, and fails a check only in the
+ * first week of use. fix-tags only warns of it if it can no longer be restored first.
+ *
  * @param newestUsed the remaining volume that has the latest data
  */
 public record UnusedSnapshot(Snapshot snapshot, Claim newestUsed) {

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
  *
  * <p>Use ends only the doubts that come from circumstances, such as a late creation or an old
  * volume that was left behind. It does not outweigh a sign that the volume has the wrong data.
+ *
+ * <p>Without snapshots, a single member that was refilled from S3 is therefore reported as lost if
+ * its node is replaced in its first week, until the next backup. Time ends only three findings:
+ * doubts about a volume in its first week, a reset after 30 days, and the region's alarm about a
+ * deleted cluster.
  */
 public final class VolumeUse {
     private VolumeUse() {}

@@ -9,6 +9,10 @@ import java.util.Optional;
 
 /**
  * Finds volumes that were restored from a snapshot of another member, etcd cluster or kops cluster.
+ *
+ * <p>Without --inspect, that shows only if the snapshot or its source volume has tags. If neither a
+ * restored volume nor its snapshot names the cluster, the volume is not found at all, and the other
+ * members can start from older data.
  */
 record WrongSources(Origins origins) {
     boolean hasAnotherMembersData(Origin origin) {

@@ -12,6 +12,21 @@ import java.util.function.BiPredicate;
  *
  * <p>The contents decide. Neither the ids nor the counters show a common history, because a restore
  * keeps the ids, and uses revisions, Raft indexes and terms again.
+ *
+ * <p>An <i>anchor</i> is a write that both copies have and that two histories cannot repeat: a WAL
+ * entry, a put at the same revision, a new object or a Lease. {@link WalComparison} looks for one
+ * first. A survivor's database is fetched only if that fails, and if it turns out damaged, the
+ * survivor counts as a damaged member. {@link DatabaseComparison} then looks for a contradiction
+ * near the other copy's end: different records at one revision, or two creations of one key.
+ *
+ * <p>Without a contradiction, the answer is yes if the copy shows every object written after the
+ * anchor. It is PROBABLY, which counts as yes, if the copy has compacted some of them, its revision
+ * has grown by no more than its Raft index, and it was not written earlier. A discarded copy can
+ * therefore look included once a compaction has dropped everything that tells the two apart.
+ *
+ * <p>CANNOT_TELL is neither ahead nor behind: recover and the export name the copy, and
+ * restore-volume --inspect does not mix it with a survivor. A write in a WAL that never took
+ * effect, such as a deposed leader's, can give a needless no.
  */
 public enum CopyOrder {
     /** Apart from heartbeats that it has compacted. */

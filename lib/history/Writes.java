@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 /**
  * The writes of one copy: those in its database, and then those in its WAL. Either part may be
  * missing. Records are read when a comparison first needs them, and only once.
+ *
+ * <p>Only checksums of keys and values are kept. Leases, master leases and compact_rev_key are
+ * <i>heartbeats</i>, whose loss costs nothing. Snapshots are read on demand, with at most 600 more
+ * blocks each.
  */
 public final class Writes {
     public static final Writes UNREAD = ofWal(List.of());

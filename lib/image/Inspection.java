@@ -33,7 +33,12 @@ import report.Report;
 import sets.SetProof;
 import sets.SnapshotSet;
 
-/** The option to read the data in snapshots, and what the reading proves of sets and of volumes. Nothing is read twice. */
+/**
+ * The option to read the data in snapshots, and what the reading proves of sets and of volumes. Nothing is read twice.
+ *
+ * <p>It reads only ext4, and data of etcd up to 3.8 (tested up to 3.7). The contents are compared
+ * for two volumes of one member, and for a survivor and a set, but not between different members.
+ */
 public final class Inspection {
     @Option(names = "--inspect", description = "read the snapshot contents, which include every Secret, to verify the etcd data; needs"
             + " ebs:ListSnapshotBlocks and ebs:GetSnapshotBlock")

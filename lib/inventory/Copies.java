@@ -14,7 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells a backup region, which has copies of snapshot sets, from the region of the cluster. */
+/**
+ * Tells a backup region, which has copies of snapshot sets, from the region of the cluster.
+ *
+ * <p>In a backup region, a cluster's volumes count as those of a drill while no node runs, and are
+ * not checked. After a failover, one run of snapshot-all there ends that, also if another tool
+ * takes the snapshots. Pruning deletes only copies there, and after a restore only once a later
+ * copy has arrived.
+ */
 public final class Copies {
     private Copies() {}
 

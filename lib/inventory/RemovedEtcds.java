@@ -15,6 +15,11 @@ import java.util.stream.Collectors;
 /**
  * Finds the etcd clusters that have snapshot sets, but were removed on purpose. Missing volumes do
  * not show that, because they may have been lost.
+ *
+ * <p>Without a state store, a removed etcd cluster fails the checks for a week, unless the operator
+ * tags its last snapshots, which works only for ours. In a backup region it counts as removed once
+ * two later copies lack it, so the check of the copies can fail for one more day. Its older sets
+ * expire as the other etcd clusters get new ones.
  */
 public final class RemovedEtcds {
     /** One copy may lack an etcd cluster because it was interrupted. */

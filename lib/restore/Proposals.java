@@ -166,7 +166,7 @@ public final class Proposals {
         return Problem.error(
                 ProblemCode.SET_NOT_NAMED,
                 cluster,
-                "snapshot set %s was taken here, and the later %s is a copy that may be of another history"
+                "snapshot set %s was taken here, and the later %s is a copy from elsewhere that may lack its writes"
                         .formatted(own, copied),
                 "after a failover to this region, add --set %s. After a drill or for a failback, add --set %s"
                         .formatted(CommandWords.quoted(own), CommandWords.quoted(copied)));

@@ -19,6 +19,9 @@ import sets.Labels;
 /**
  * How an old volume loses its live tags, and how it gets back every one of them. The tags are first parked on the volume
  * itself, so that no crash can lose one. Then all live tags go in one call, so that the volume stops matching at one instant.
+ *
+ * <p>The parked tags count towards EC2's limit of 50, so about 38 other tags on the volume block a
+ * restore.
  */
 final class Retirement {
     private static final String RETIRED_NAME = "retired.";

@@ -21,6 +21,9 @@ import java.util.Optional;
  * Recognises snapshots of volumes whose restore was rolled back. Such a snapshot is recent, but its
  * data can be as old as the snapshot that was restored. A restore prefers the original snapshot to
  * it, and recover also prefers any other copy that is as recent.
+ *
+ * <p>It ranks by the time of the snapshot from which its volume was restored, unless that was
+ * deleted or the volume was in use for over a week.
  */
 public record RolledBackData(Facts facts) {
     public boolean isIn(Snapshot snapshot) {

@@ -107,7 +107,7 @@ record VolumeAncestry(Ledger ledger, List<SnapshotSet> sets) {
                 part.snapshot().id(),
                 "snapshot set "
                         + set.set()
-                        + " has a different history from "
+                        + " does not match the data on "
                         + survivor.id()
                         + ", because a restore happened in between");
     }

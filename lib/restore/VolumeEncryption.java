@@ -16,6 +16,11 @@ import java.util.Optional;
  * Chooses how a member's new volume is encrypted. Its methods take the settings that the snapshot
  * or the template records.
  *
+ * <p>It follows the spec of the last kops update, and not later edits, and does not check that the
+ * nodes may use the spec's key. A spec that omits encryptedVolume does not turn encryption off. If
+ * the spec's key is unusable and the snapshot has none, the restore stops and prints an
+ * alternative. --stage rest keeps the key of the first stage.
+ *
  * @param template the member's old volume, otherwise another one of its etcd cluster
  */
 record VolumeEncryption(

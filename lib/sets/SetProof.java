@@ -75,7 +75,7 @@ public record SetProof(boolean isRead, List<String> newestFirst, Map<String, Pro
         }
         for (Content survivor : survivors) {
             if (contents.values().stream().anyMatch(survivor::hasOtherHistoryThan)) {
-                return mixed(set, "the data of a surviving volume is not known to be of the snapshot's history, as after a restore");
+                return mixed(set, "the data of a surviving volume may lack writes that the snapshot has, as after a restore");
             }
             if (Holdings.isDropped(survivor, contents.values())) {
                 return mixed(set, "a surviving volume belongs to a member that was replaced before the snapshot");

@@ -24,7 +24,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says what the operator must decide, if no command or procedure applies to an etcd cluster. */
+/**
+ * Says what the operator must decide, if no command or procedure applies to an etcd cluster.
+ *
+ * <p>After a restore by hand with several mistakes, such as a wrong zone and a mistyped tag, it can
+ * ask which volumes are right although a snapshot set could restore the cluster.
+ */
 record Decisions(Facts facts, EtcdCluster etcd, List<Problem> refusals) {
 
     Step.Read first() {

@@ -29,7 +29,7 @@ public enum Section {
     WHAT_DATA(Kind.DECISION, "restore-troubleshooting.md", "Snapshots cannot be read"),
     FAILED_VOLUME(Kind.DECISION, "volume-failed.md", "Manual procedure"),
 
-    EXPORT_SURVIVOR(Kind.WITHOUT_SET, "export-a-survivor.md", "Procedure"),
+    EXPORT_SURVIVOR(Kind.WITHOUT_SET, "restore-s3-backup.md", "Export a surviving volume"),
     WHICH_BACKUP(Kind.WITHOUT_SET, "restore-s3-backup.md", "Procedure"),
     WHICH_SOURCE(Kind.WITHOUT_SET, "volumes-not-mounted.md", "After a restore by hand"),
     WHICH_SNAPSHOTS(

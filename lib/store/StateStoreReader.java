@@ -26,6 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * Reads clusters from a kops state store with one S3 client. Failed reads are returned as problems.
+ *
+ * <p>A cluster spec or control file above 2 MiB is not read.
  */
 public final class StateStoreReader implements AutoCloseable {
     /** A cluster spec usually has tens of kilobytes. The limit protects the heap of a Lambda. */

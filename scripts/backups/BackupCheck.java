@@ -34,7 +34,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the newest S3 backup of an etcd cluster. */
+/**
+ * Checks the newest S3 backup of an etcd cluster.
+ *
+ * <p>No backup becomes due while every control-plane node is replaced within 30 minutes, because
+ * that looks like a morning's start.
+ */
 public final class BackupCheck {
     /** Eight of etcd-manager's backups in a row are missing by then. */
     public static final Duration DEFAULT_MAX_AGE = Duration.ofHours(2);

@@ -29,7 +29,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports the dangers to the volumes of an etcd cluster whose sets look fresh. */
+/**
+ * Reports the dangers to the volumes of an etcd cluster whose sets look fresh.
+ *
+ * <p>Without --inspect, blank replacement volumes count as a reset only if a quorum of them was
+ * created within an hour of each other, and never for events. The finding stays after a restore
+ * onto those volumes, until the operator confirms the data. A reset on the same volumes shows only
+ * in the time of etcd-cluster-created, so rewriting that file by hand hides it, and a cluster that
+ * took over an hour to form can look reset.
+ */
 public record VolumeDangers(Clusters index, Context ops) {
     /**
      * EC2 allows five pending snapshots of a volume, and counts failed ones until they are deleted

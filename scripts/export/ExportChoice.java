@@ -139,6 +139,6 @@ record ExportChoice(Map<String, Chosen> newest, List<FoundCopy> unclear) {
                 copy.in().resource(),
                 "%s (%s) may have writes that another copy lacks, and the data does not show which was written last"
                         .formatted(copy.folder(), copy.standing()),
-                "name only the snapshots of the history that you want");
+                "name only the snapshots with the data that you want");
     }
 }

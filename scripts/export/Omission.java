@@ -59,9 +59,9 @@ record Omission(OptionalLong entries, String why, String remedy) {
 
     private static Omission otherHistory(FoundCopy other) {
         return unknown(
-                "%s (%s) has another history, as after etcdctl snapshot restore"
+                "%s (%s) has other writes, as after etcdctl snapshot restore"
                         .formatted(other.place(), other.standing()),
-                "to export another history, name only its snapshots");
+                "to export that data instead, name only its snapshots");
     }
 
     private static Omission unread(Inspected snapshot) {

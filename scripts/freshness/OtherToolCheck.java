@@ -25,6 +25,9 @@ import java.util.Optional;
 /**
  * What the check does differently for the snapshots of other tools.
  *
+ * <p>A recent set of ours is checked instead of theirs if theirs exceeds --max-skew, or if its data
+ * is needed and it lacks the volumes' tags.
+ *
  * @param readsData whether the check reads the contents of snapshots
  */
 record OtherToolCheck(Report report, Optional<Duration> maxSkew, boolean readsData) {

@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
  * Keeps a blocked cluster from delaying the others. Clusters start one after the other, because
  * calls that queue at the region's limits would spread the snapshot times of every set. A cluster's
  * turn ends early if one of its calls is blocked or hangs. Its calls then go on in their threads.
+ *
+ * <p>Snapshots that EC2 refuses because too many are pending start later than the rest of their
+ * set, which SKEWED_SET reports.
  */
 final class Turns {
     /** EC2 usually answers within a second. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Generates docs/codes.md from the enums. {@code CODES=write} in the environment updates it. */
 class CodesPageTest {
@@ -25,20 +26,45 @@ class CodesPageTest {
 
             <!-- Generated from lib/tags: run CodesPageTest with CODES=write. -->
 
-            The [report](report.md) uses these codes. Any other code in `problems` is an AWS error
-            or a network failure.
+            The commands and their [report](report.md) use these codes. Any other code in
+            `problems` is an AWS error or a network failure. The first two sections have the
+            codes that can fail a check or refuse a change. [The last](#warnings-and-notes) has
+            those that only inform you.
+
+            A *snapshot set* is one snapshot of every etcd volume, taken together. *Discovery tags*
+            are the tags by which nodes find a volume. A volume is *retired* if those are stashed
+            under other keys. The *WAL* is etcd's write-ahead log.
 
             ## Reasons
 
-            A reason explains why a volume is not usable, or warns about a usable one. KEY stands
+            A reason says why a member has no usable volume, or warns about a usable one. KEY stands
             for the tag key in `CODE:KEY`.
             """;
 
+    private static final String FAILURES = "\n## Failures and refusals\n";
+
+    /** The problems that never fail a check or refuse a change. */
+    private static final List<ProblemCode> ADVISORY =
+            Stream.of(
+                            """
+                            EVEN_MEMBERS EVIDENCE IN_USE_UNTIL_RESTART STRAY_SNAPSHOT REGION_CONFLICT
+                            ORDER_REVERSED SET_KEPT NOT_KEPT GONE_FOR_GOOD BACKUP_FIRST BACKUP_STORE
+                            NEWEST_WAY_BACK STORE_NOT_SET IN_RECYCLE_BIN NODES TERRAFORM
+                            ENCRYPTION_DIFFERS VOLUME_SETTINGS_DIFFER LABELS_LEFT_OUT LABELS_INHERITED
+                            CLEANUP_MARK LEADER REVISION EXPECTED_TIME LAZY_LOAD OVERRIDDEN
+                            RESTORE_REPLACES_DATA BACKUP_NEWER GO_BACK_CANCELLED RECORD_DAMAGED
+                            NODE_UNREGISTERED ALREADY_RESTORED QUOTA_NEAR DISK_NEAR_FULL
+                            CERTIFICATE_EXPIRING
+                            """
+                                    .split("\\s+"))
+                    .map(ProblemCode::valueOf)
+                    .toList();
+
     /** NO_KOPS_UPDATE is added by {@code output.EtcdReport}, and is in neither enum. */
-    private static final String PROBLEMS =
+    private static final String WARNINGS =
             """
 
-            ## Problems
+            ## Warnings and notes
 
             ### NO_KOPS_UPDATE
 
@@ -95,13 +121,15 @@ class CodesPageTest {
                         .append(describe(ProblemCode.valueOf(reason.name())));
             }
         }
-        page.append(PROBLEMS);
+        page.append(FAILURES);
         List<String> reasons = Arrays.stream(Reason.Code.values()).map(Enum::name).toList();
         for (ProblemCode problem : ProblemCode.values()) {
-            if (!reasons.contains(problem.name())) {
+            if (!reasons.contains(problem.name()) && !ADVISORY.contains(problem)) {
                 page.append("\n### " + problem + "\n").append(describe(problem));
             }
         }
+        page.append(WARNINGS);
+        ADVISORY.forEach(problem -> page.append("\n### " + problem + "\n" + describe(problem)));
         return page.toString();
     }
 

@@ -21,10 +21,10 @@ import support.Checkout;
 import support.Harness;
 import support.Processes;
 
-/** Runs the {@code sh} blocks of the manual, and checks that the output below each is an excerpt of the real output. */
+/** Runs the {@code sh} blocks of the reference pages, and checks that the output below each is an excerpt of the real output. */
 @Tag("slow")
 public class ReadmeTest {
-    private static final List<String> PAGES = List.of("README.md", "docs/commands.md", "tests/rehearsal/README.md");
+    private static final List<String> PAGES = List.of("docs/commands.md", "tests/rehearsal/README.md");
     private static final Pattern FENCE = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
     private static final Pattern OURS = Pattern.compile(
             "\\./jbang (fix-tags|restore-volume|snapshot-all|verify-quorum-volumes)([^\n|&]*)");

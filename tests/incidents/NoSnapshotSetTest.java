@@ -60,7 +60,9 @@ class NoSnapshotSetTest {
         World lost = without(WHOLE, "main", List.of("b", "c"));
         for (World world : List.of(lost, RestoreFixture.nodesGone(lost))) {
             String last = lastStep(world);
-            assertTrue(last.startsWith(PAGE + "export-a-survivor.md, Procedure: "), last);
+            assertTrue(
+                    last.startsWith(PAGE + "restore-s3-backup.md, Export a surviving volume: "),
+                    last);
             assertTrue(last.contains(TruthTable.vol("main", "a")), last);
             assertTrue(last.contains("--export"), last);
         }
@@ -72,7 +74,10 @@ class NoSnapshotSetTest {
                 RestoreFixture.start(without(WHOLE, "main", List.of("b", "c")))) {
             Harness.Ran ran = account.restore().mustEnd("refused", 20);
             assertTrue(
-                    ran.next().toString().contains("export-a-survivor.md, Procedure"), ran.shown());
+                    ran.next()
+                            .toString()
+                            .contains("restore-s3-backup.md, Export a surviving volume"),
+                    ran.shown());
         }
     }
 

@@ -154,7 +154,7 @@ class CatalogTest {
             assertEquals(20, ended.code(), ended.err());
             JsonNode report = new ObjectMapper().readTree(ended.out());
             assertEquals("lost", report.get("outcome").asString());
-            assertTrue(pages(ended.out()).containsAll(List.of("export-a-survivor", "quorum-lost")), ended.out());
+            assertTrue(pages(ended.out()).containsAll(List.of("restore-s3-backup", "quorum-lost")), ended.out());
             String hint = Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--no-such").err();
             assertTrue(hint.contains("Try: jbang verify-quorum-volumes@ops "), hint);
             assertVersion(Processes.run(folder, env, jbang(), "verify-quorum-volumes@ops", "--version"));

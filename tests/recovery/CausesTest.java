@@ -108,11 +108,11 @@ class CausesTest extends RecoverFixture {
             delimiter = '|',
             textBlock =
                     """
-                    certificate-expired | 20 | CERTIFICATE_EXPIRED  | etcd-client.crt expired on | certificates-expired.md
+                    certificate-expired | 20 | CERTIFICATE_EXPIRED  | etcd-client.crt expired on | do-not-restore.md, Expired certificates
                     kubelet-stopped     | 21 | POD_NOT_RUNNING      | kubelet is not running     | A pod does not start
                     version-missing     | 21 | ETCD_VERSION_MISSING | unknown etcd version       | before-maintenance.md
                     peers-unreachable   | 21 | PEERS_UNREACHABLE    | dial tcp                   | Peers are unreachable
-                    disk-full           | 21 | DISK_FULL            | has 0 of                   | disk-full.md
+                    disk-full           | 21 | DISK_FULL            | has 0 of                   | do-not-restore.md, A volume is full
                     member-removed      | 21 | MEMBER_REMOVED       | permanently removed        | --yes --plan
                     unknown             | 21 | CAUSE_UNKNOWN        | unable to parse private    | Rule out other causes
                     one-damaged         | 21 | MEMBER_DAMAGED       | invalid database           | --yes --plan

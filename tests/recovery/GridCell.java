@@ -186,7 +186,7 @@ record GridCell(
         return operator == Deed.DELETED_DATA || operator == Deed.TOOK_SNAPSHOT_AND_DELETED_DATA;
     }
 
-    /** Whether such a copy contradicts none of the proofs in CONTRIBUTING.md, and can be found. */
+    /** Whether such a copy contradicts none of the proofs in {@code Proofs}, and can be found. */
     boolean canHave(LaterCopy copy) {
         boolean servesOwnData = isDataDeleted() ? members > 1 : fault == Fault.NONE && !isWiped();
         boolean hasLaterIntactSnapshot =

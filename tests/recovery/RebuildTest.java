@@ -84,7 +84,7 @@ class RebuildTest extends RebuildFixture {
         Harness.Ran ran = recover("--yes").mustEnd("refused", 20);
 
         assertTrue(ran.err().contains(reason), ran.shown());
-        assertTrue(ran.next().toString().contains("A switch is refused"), ran.shown());
+        assertTrue(ran.next().toString().contains("A check fails before the restore"), ran.shown());
         assertNothingChanged();
     }
 

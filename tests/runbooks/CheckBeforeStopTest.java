@@ -40,6 +40,11 @@ class CheckBeforeStopTest {
 
     @TempDir private Path folder;
 
+    private static List<RunbookPage.Block> procedureOf(String page) {
+        String heading = page.equals("manual-restore") ? "Procedure" : "Roll back restored volumes";
+        return RunbookPage.read("runbooks/" + page + ".md").section(heading);
+    }
+
     @Test
     void every_stop_depends_on_a_check() {
         List<String> unchecked = new ArrayList<>();
@@ -56,10 +61,10 @@ class CheckBeforeStopTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"manual-restore", "roll-back-a-restore"})
+    @ValueSource(strings = {"manual-restore", "undo-a-recovery"})
     void the_block_before_the_stop_only_shows_the_cost(String page) {
         List<RunbookPage.Block> blocks =
-                RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
+                procedureOf(page).stream()
                         .takeWhile(block -> !STOP.matcher(block.text()).find())
                         .toList();
         RunbookPage.Block review = blocks.get(blocks.size() - 1);
@@ -76,13 +81,13 @@ class CheckBeforeStopTest {
         "manual-restore, SET=s2 DISCARD=--discard-survivors, false, NO_SNAPSHOT",
         "manual-restore, SET=s1 DISCARD=, false, LIVE_QUORUM",
         "manual-restore, SET=s1 DISCARD=--discard-survivors, true, Goes back.",
-        "roll-back-a-restore, RESTORE=s1.1, false, UNKNOWN_RESTORE"
+        "undo-a-recovery, RESTORE=s1.1, false, UNKNOWN_RESTORE"
     })
     void nothing_is_stopped_without_a_plan(String page, String values, boolean stops, String said)
             throws Exception {
         assumeTrue(PracticeFixture.isInstalled("jq"), "jq is not installed");
         String step =
-                RunbookPage.read("runbooks/" + page + ".md").section("Procedure").stream()
+                procedureOf(page).stream()
                         .map(RunbookPage.Block::text)
                         .filter(text -> text.contains("check_plan"))
                         .collect(Collectors.joining("\n"))

@@ -25,6 +25,8 @@ class GoBackAdviceTest {
 
     @Test
     void the_rollback_page_leads_to_the_undo_of_a_rebuild_before_its_first_command() {
-        assertTrue(text("roll-back-a-restore").split("```")[0].contains("(go-back.md#rollback)"));
+        String beforeCommands = text("undo-a-recovery").split("runbooks/commands.sh")[0];
+
+        assertTrue(beforeCommands.contains("(#return-to-the-replaced-data)"));
     }
 }

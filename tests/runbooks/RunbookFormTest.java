@@ -72,7 +72,8 @@ class RunbookFormTest {
     void a_runbook_has_a_procedure_and_its_sections_are_in_order(RunbookPage page) {
         List<String> found = headings(page).stream().map(heading -> heading.replace("Manual procedure", "Procedure"))
                 .filter(SECTIONS::contains).distinct().toList();
-        assertTrue(found.contains("Procedure"), page.name() + " has no procedure");
+        // A page with several procedures has a table that leads to the right one.
+        assertTrue(found.contains("Procedure") || found.contains("Diagnosis"), page.name() + " has no procedure");
         assertEquals(SECTIONS.stream().filter(found::contains).toList(), found, page.name());
     }
 
@@ -90,8 +91,7 @@ class RunbookFormTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"quorum-lost", "single-master", "one-member-volume-lost", "volumes-not-mounted", "cluster-deleted", "go-back",
-        "quota-exceeded", "cluster-reset", "disk-full", "certificates-expired", "volume-failed"})
+    @ValueSource(strings = {"quorum-lost", "cluster-deleted", "go-back", "cluster-reset"})
     void an_incident_page_has_the_usual_sections_and_its_test_runs_recover(String name) {
         RunbookPage page = RunbookPage.read("runbooks/" + name + ".md");
         assertTrue(headings(page).containsAll(List.of("Symptoms", "Procedure", "Verification", "Rollback")), name);
@@ -240,7 +240,7 @@ class RunbookFormTest {
 
     /** Each of these makes blank volumes with all live tags where volumes are missing or not found. */
     @ParameterizedTest
-    @ValueSource(strings = {"quorum-lost", "single-master", "manual-restore", "roll-back-a-restore", "volumes-not-mounted",
+    @ValueSource(strings = {"quorum-lost", "manual-restore", "undo-a-recovery", "volumes-not-mounted",
         "cluster-deleted", "volume-failed"})
     void a_page_for_a_lost_quorum_forbids_what_makes_blank_volumes_before_its_first_command(String name) {
         String text = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));

@@ -57,7 +57,7 @@ public record RunbookPage(String name, List<String> lines, List<Part> parts) {
 
         @Override
         public String toString() {
-            return page + ":" + line;
+            return (page + ":" + line + " " + incident.replaceAll(".*/|\\.sh", "")).strip();
         }
     }
 

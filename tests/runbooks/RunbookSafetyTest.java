@@ -287,7 +287,7 @@ class RunbookSafetyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"after-a-restore", "roll-back-a-restore"})
+    @ValueSource(strings = {"after-a-restore", "undo-a-recovery"})
     void a_runbook_that_continues_an_incident_keeps_its_folder_and_its_reports(String name) {
         String page = RepositoryTest.read(Checkout.root().resolve("runbooks/" + name + ".md"));
 

@@ -122,7 +122,7 @@ class RunbookSequencesTest {
     void a_restore_is_rolled_back_and_repeated_without_losing_a_write() throws Exception {
         blocks.addAll(section("manual-restore", "Diagnosis"));
         blocks.addAll(ManualRestore.SAVE.upTo(ManualRestore.READ_LAST_KEY));
-        blocks.addAll(section("roll-back-a-restore", "Procedure"));
+        blocks.addAll(section("undo-a-recovery", "Roll back restored volumes"));
         type("SET= && ./jbang verify-quorum-volumes | jq -r .outcome", "lost");
         blocks.addAll(ManualRestore.REVIEW.upTo(ManualRestore.START_ALL));
         type("grep -Eiq 'applying snapshot' \"$PRACTICE_LOGS\"/*-main.log");
@@ -158,10 +158,12 @@ class RunbookSequencesTest {
             restoreByHand("SET=night-1 DISCARD=--discard-survivors ETCDS=" + etcd, false);
             type("mv \"$EVIDENCE/3-restore.json\" \"$EVIDENCE/$ETCDS.json\"");
         }
-        section("roll-back-a-restore", "Procedure").forEach(block -> type(block.text()));
+        for (String heading : List.of("Prerequisites", "Roll back restored volumes")) {
+            section("undo-a-recovery", heading).forEach(block -> type(block.text()));
+        }
         type("echo \"$RESTORE of $ETCDS\"", "night-1.1 of events");
         // The check fails, because it cannot read this state store.
-        String start = section("roll-back-a-restore", "Start etcd again").get(0).text();
+        String start = section("undo-a-recovery", "Start etcd after a rollback").get(0).text();
         type("KOPS_STATE_STORE=s3://unreadable " + start, "true");
         type("on_any_node etcdctl get " + SHOP, "before the snapshots");
         type("./jbang verify-quorum-volumes | jq -r .outcome", "healthy");

@@ -60,9 +60,8 @@ import java.util.stream.Stream;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("nodes")
 class RunbookTest {
-    /** Their first parts also run without the real etcd-manager. */
-    private static final List<String> MAIN_PAGES =
-            List.of("runbooks/quorum-lost.md", "runbooks/volume-failed.md");
+    /** For two outages, it also runs without the real etcd-manager. */
+    private static final String MAIN_PAGE = "runbooks/quorum-lost.md";
 
     private static final Map<String, String> TOOLS =
             Map.of(
@@ -84,7 +83,9 @@ class RunbookTest {
     @TempDir Path folder;
 
     static Stream<RunbookPage.Part> parts() {
-        return RunbookPage.all().flatMap(page -> page.parts().stream());
+        return Stream.concat(
+                RunbookPage.all().flatMap(page -> page.parts().stream()),
+                QuorumLostOutages.parts());
     }
 
     /**
@@ -96,21 +97,21 @@ class RunbookTest {
         List<RunbookPage.Part> wanted =
                 parts().filter(part -> isWanted.test(part.toString())).toList();
         assertFalse(wanted.isEmpty(), "no page matches PAGE");
-        assertEquals(MAIN_PAGES.size(), parts().filter(RunbookTest::isMain).count());
+
         return wanted.stream();
     }
 
-    private static boolean isMain(RunbookPage.Part part) {
-        return MAIN_PAGES.contains(part.page())
-                && RunbookPage.read(part.page()).parts().get(0).line() == part.line();
+    private static boolean isForCi(RunbookPage.Part part) {
+        return part.page().equals(MAIN_PAGE)
+                && part.incident().matches(".*/(quorum-lost|volumes-read-only)\\.sh");
     }
 
     static Stream<RunbookPage.Part> mainPages() {
-        return wantedParts().filter(RunbookTest::isMain);
+        return wantedParts().filter(RunbookTest::isForCi);
     }
 
     static Stream<RunbookPage.Part> otherPages() {
-        return wantedParts().filter(part -> !isMain(part) && !leadsToManualRestore(part));
+        return wantedParts().filter(part -> !isForCi(part) && !leadsToManualRestore(part));
     }
 
     /**
@@ -293,7 +294,7 @@ class RunbookTest {
                     "etcd " + part.version() + " is not on the PATH");
             return manager;
         } catch (TestAbortedException lacks) {
-            if (isMain(part) && Programs.lacks().isEmpty()) {
+            if (isForCi(part) && Programs.lacks().isEmpty()) {
                 return Optional.of(BootedCluster.STUB_MANAGER);
             }
             if (part.commands().stream().map(c -> c.text()).anyMatch(NEEDS_SHELL.asPredicate())) {
@@ -354,8 +355,9 @@ class RunbookTest {
 
     private static Path transcriptFile(RunbookPage.Part part, String suffix) throws IOException {
         Path transcripts = Files.createDirectories(Checkout.root().resolve("target/runbooks"));
-        String page = Path.of(part.page()).getFileName().toString().replace(".md", "");
-        return transcripts.resolve(page + "-" + part.line() + suffix + ".txt");
+        String name =
+                Path.of(part.toString()).getFileName().toString().replaceAll("\\.md|[: ]", "-");
+        return transcripts.resolve(name + suffix + ".txt");
     }
 
     private static void checkStubs(RunbookPage.Part part, Map<Integer, List<String>> stubCalls) {

@@ -12,7 +12,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Tells which of the copies that were read belong to a history that a restore has replaced. */
+/**
+ * Tells which of the copies that were read belong to a history that a restore has replaced.
+ *
+ * <p>If the times of the last writes are unknown or within ten seconds, a copy loses if only that
+ * one is known to lack writes of the other. Otherwise a later S3 backup may show which one served.
+ * Failing that, the operator must choose.
+ */
 final class Histories {
     private final int quorum;
     private final List<DataCopy> copies;

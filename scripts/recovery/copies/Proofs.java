@@ -26,7 +26,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The only reasons for which a copy leaves the list. CONTRIBUTING.md explains each. */
+/**
+ * The only reasons for which a copy leaves the list.
+ *
+ * <p>1. It is the kept data, or the kept data is restored from it.
+ *
+ * <p>2. It was read, and the kept data includes it, or includes a later snapshot of the same member
+ * from another history.
+ *
+ * <p>3. It is older than a periodic S3 backup that was read, or than an intact snapshot of the same
+ * member. That newer copy is audited instead. A member or snapshot whose WAL was read to its end
+ * counts as older if its last write is before the backup's. An export or a 0-kept- backup cannot
+ * replace a copy in this way, because its time does not show that a quorum had no later writes.
+ * Neither can a backup of etcd 3.4 with exactly a survivor's data, because that member may have
+ * made it alone.
+ *
+ * <p>4. It was taken from the kept data, which has been serving ever since. A healthy cluster
+ * therefore needs no download. If no API server runs on a quorum, and a member got its volume or
+ * data directory in the last week, that holds only for copies from before its last write. A backup
+ * or snapshot that a serving member includes is left to the audit of that member.
+ *
+ * <p>5. The operator has given it up, by confirming a plan or by restoring other data that has
+ * served since. If it was read and has the same ids, our tags must show that. For example, a volume
+ * that somebody created from last week's snapshot gives up nothing until a node serves from it. The
+ * same holds for a volume that we restored, unless the operator gave --discard-survivors. A
+ * snapshot that the recovery takes of a volume is given up with that volume.
+ *
+ * <p>Proofs 3 and 4 go by time, so they do not apply to a copy in which later writes were found. No
+ * proof removes one of the {@link Signs} that other checks add.
+ */
 final class Proofs {
     /** A backup is named once it is streamed (etcd-manager v3.0.20260707, pkg/backup/vfs.go). */
     private static final Duration BACKUP_TAKES = Duration.ofMinutes(5);

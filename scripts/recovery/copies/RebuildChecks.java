@@ -30,7 +30,7 @@ import java.util.Optional;
 /** Checks the data, the nodes' programs and the free space that a rebuild needs. */
 public record RebuildChecks(RebuildSources sources, Observation now) {
     private static final long MIB = 1 << 20;
-    private static final Remedy HINT = Remedy.troubleshooting("A switch is refused");
+    private static final Remedy HINT = Remedy.troubleshooting("A check fails before the restore");
 
     /** A new member preallocates two WAL files of 64 MB, and the old one goes on writing. */
     private static final long RESERVE = 256 * MIB;

@@ -37,6 +37,12 @@ import java.util.Optional;
  * <p>The UID of kube-system alone would mistake an old backup in a recreated cluster for a reset,
  * and key counts would mistake later deletions for a gap.
  *
+ * <p>After seven days the new cluster is kept, with a warning only if there is a trashcan. If
+ * namespaces are encrypted at rest, data from before a key rotation raises a false alarm, and a
+ * restored backup of an emptied cluster raises none. restore-backup copies keys in alphabetical
+ * order. Without a trashcan, an interrupted one is noticed only if it has the namespaces but not
+ * yet the Services. Even with one, a few missing keys at the end can go unnoticed.
+ *
  * @param partial what an unfinished restore has copied; empty after a reset
  * @param olderCopies what shows the reset if no trashcan does
  */

@@ -17,12 +17,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Says why the last writes of a volume are unknown, if only a snapshot can show them. */
+/**
+ * Says why the last writes of a volume are unknown, if only a snapshot can show them.
+ *
+ * <p>recover gives up on such a snapshot after 15 minutes without progress. It waits 30 while the
+ * API is up, and otherwise only 3 if the EBS device has failed, and not just its file system. A
+ * later run reuses the snapshot, unless etcd may have written to the volume since. If somebody
+ * starts the member by hand between two runs, that snapshot is outdated, and only snapshot-all
+ * replaces it. A wiped member joins again by itself, and can form a quorum with a stale one. The
+ * third member's WAL shows that, but if its volume has failed, recover waits for a snapshot of it
+ * only in the first seven days.
+ */
 public record UnreadVolumes(String etcd, Observation now, Readings readings) {
     public static final String PERMISSIONS =
             "Allow ebs:ListSnapshotBlocks, ebs:GetSnapshotBlock and kms:Decrypt.";
 
-    private static final String HINT = "See runbooks/volume-failed.md, A copy was not compared";
+    private static final String HINT = "See runbooks/volume-failed.md, A volume was not compared";
 
     /** What the repair of a volume puts at risk, in addition to the data that the plan chooses. */
     public List<ListedCopy> ofRepair(FailedVolume volume, boolean isGoBack) {

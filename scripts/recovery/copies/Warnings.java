@@ -33,8 +33,7 @@ record Warnings(Inventory inventory, Kept kept) {
 
     /** It and the kept data each have writes that the other lacks. */
     ListedCopy parted(DataCopy copy) {
-        String finding =
-                " has another history, as after a restore, and the plan does not keep its writes. ";
+        String finding = " has other writes, as after a restore, and the plan does not keep them. ";
         return ahead(copy, ProblemCode.HISTORIES_DIFFER, finding + copy.flaw());
     }
 

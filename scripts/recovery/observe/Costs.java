@@ -24,6 +24,10 @@ import java.util.Optional;
 /**
  * Reads databases in full to count what a plan gives up. What the planner has not fetched goes into
  * a folder of its own, so that no step gets outdated files or a failure from here.
+ *
+ * <p>The counts cover main and up to three other copies, without the writes that are only in a WAL.
+ * While a quorum serves, a database is downloaded only for this, or if the cluster may have been
+ * reset.
  */
 final class Costs {
     private static final String ETCD = Stakes.ETCD;

@@ -23,7 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Builds, from a copy of a member's files, the data that a node can replay or restore. */
+/**
+ * Builds, from a copy of a member's files, the data that a node can replay or restore.
+ *
+ * <p>To replace a damaged database, the WAL must reach back to a backup or snapshot. etcd keeps at
+ * least five WAL files of 64 MB.
+ */
 public final class Salvaging {
     private Salvaging() {}
 

@@ -31,6 +31,10 @@ import java.util.TreeSet;
 /**
  * The one rule for consent: the operator confirms a {@link Floor} for the data, the copies that are
  * given up, and what is stopped. A later plan that takes no more proceeds, whatever its steps.
+ *
+ * <p>A confirmation covers the reason why a copy is unread. Suppose that the operator accepts the
+ * loss of a volume because its snapshot is damaged. If a later snapshot of it is merely denied or
+ * stalled, recover asks again, because that one may still be read.
  */
 public record Consent(RecoveryPlan plan) {
     private Observation now() {

@@ -34,7 +34,7 @@ import java.util.concurrent.ScheduledExecutorService;
 final class ClusterLock implements AutoCloseable {
     private static final Duration VALID_FOR = Duration.ofSeconds(100);
     private static final Duration RENEWED_AFTER = Duration.ofSeconds(20);
-    private static final Remedy HINT = Remedy.see("interrupted-recovery.md", "Another recovery");
+    private static final Remedy HINT = Remedy.see("undo-a-recovery.md", "Another recovery");
 
     private final MachineLock local;
     private final NodeLocks nodes;

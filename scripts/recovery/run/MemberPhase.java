@@ -18,7 +18,7 @@ record MemberPhase(Steps steps, NodePhase nodes, QuorumPhase quorums) {
     void compact() throws Halt {
         for (Rebuild own : planned(Origin.COMPACTION)) {
             steps.take(
-                    Action.COMPACT.on(own.etcd(), "compact %s; this discards only history"),
+                    Action.COMPACT.on(own.etcd(), "compact %s; this discards only old revisions"),
                     actions -> {
                         actions.record().of(own.etcd()).begin(own);
                         actions.safetySnapshots().retakeBeforeRepair(own.etcd());

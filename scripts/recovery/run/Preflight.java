@@ -266,7 +266,7 @@ public record Preflight(RecoveryPlan plan, boolean isDrill, NodeQueries nodes, E
                     && node.member("main").backupStore().isEmpty()) {
                 failures.add(
                         node.id()
-                                + " has no etcd-manager manifest. If it was just launched, try again in a minute. If protokube runs etcd, see runbooks/kops-1.11.md.");
+                                + " has no etcd-manager manifest. If it was just launched, try again in a minute. If protokube runs etcd, see runbooks/old-kops.md.");
             }
         }
         for (Volume volume : etcdVolumes()) {

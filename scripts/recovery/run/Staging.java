@@ -42,6 +42,10 @@ import java.util.function.Supplier;
 /**
  * Restores one database on every member that has an etcd-manager, next to its old data and under a
  * new token.
+ *
+ * <p>It cannot use a volume that is in another availability zone than its node. The nodes need
+ * crictl, ctr or docker. Even events needs one readable copy, however old, or the API stays down
+ * until the operator starts it empty.
  */
 record Staging(
         Watch seen,

@@ -15,7 +15,7 @@ public enum Cause {
     VOLUME_UNUSABLE(
             ProblemCode.VOLUME_UNUSABLE,
             "The volume has failed",
-            "volume-failed.md, Procedure",
+            "volume-failed.md, Diagnosis",
             ""),
 
     /**
@@ -24,7 +24,7 @@ public enum Cause {
     POD_NOT_RUNNING(
             ProblemCode.POD_NOT_RUNNING,
             "The etcd-manager pod is not running",
-            "restore-troubleshooting.md, A pod does not start",
+            "do-not-restore.md, A pod does not start",
             ""),
 
     /**
@@ -35,13 +35,13 @@ public enum Cause {
     CERTIFICATE_EXPIRED(
             ProblemCode.CERTIFICATE_EXPIRED,
             "A certificate has expired",
-            "certificates-expired.md, Procedure",
+            "do-not-restore.md, Expired certificates",
             "x509: certificate has expired(?!.* is before )"),
     /** Go's crypto/x509 has one error for both ends of a certificate's validity. */
     CLOCK_BEHIND(
             ProblemCode.NODE_CLOCK_BEHIND,
             "The node's clock is behind, so certificates are not valid yet",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "not yet valid: current time .* is before "),
 
     /**
@@ -51,7 +51,7 @@ public enum Cause {
     DISK_FULL(
             ProblemCode.DISK_FULL,
             "The volume is full",
-            "disk-full.md, Procedure",
+            "do-not-restore.md, A volume is full",
             "no space left on device"),
 
     /** etcd-manager v3.0.20260707, pkg/etcd/etcdprocess.go, BindirForEtcdVersion. */
@@ -65,14 +65,14 @@ public enum Cause {
     MOUNT_FAILED(
             ProblemCode.MOUNT_FAILED,
             "The volume cannot be mounted",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "unable to mount master volume"),
 
     /** etcd 3.5.35, api/membership/downgrade.go, and 3.6.11, version/downgrade.go. */
     INVALID_DOWNGRADE(
             ProblemCode.INVALID_DOWNGRADE,
             "etcd is older than its data",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "invalid downgrade; server version"),
 
     /**
@@ -82,7 +82,7 @@ public enum Cause {
     WAL_ENTRY_TOO_LARGE(
             ProblemCode.WAL_ENTRY_TOO_LARGE,
             "This etcd version cannot read a large WAL entry",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "max entry size limit exceeded(?!.*recBytes)"),
 
     /** etcd 3.5.35 and 3.6.11, server/etcdserver/api/rafthttp/transport.go. */
@@ -122,7 +122,7 @@ public enum Cause {
     QUOTA_EXCEEDED(
             ProblemCode.QUOTA_EXCEEDED,
             "The database is over its quota, so etcd refuses writes",
-            "quota-exceeded.md, Procedure",
+            "do-not-restore.md, Database space exceeded",
             ""),
 
     /** {@link Commits} decides this (etcd-io/etcd#7820). */
@@ -139,14 +139,14 @@ public enum Cause {
     PEERS_UNREACHABLE(
             ProblemCode.PEERS_UNREACHABLE,
             "The member cannot reach its peers",
-            "restore-troubleshooting.md, Peers are unreachable",
+            "do-not-restore.md, Peers are unreachable",
             "prober detected unhealthy status|failed to reach the peer URL"),
 
     /** The same messages, with this error of Go's crypto/x509. */
     PEER_UNTRUSTED(
             ProblemCode.PEER_UNTRUSTED,
             "The member does not trust its peers' certificates",
-            "restore-troubleshooting.md, Peers are unreachable",
+            "do-not-restore.md, Peers are unreachable",
             "signed by unknown authority"),
 
     /**
@@ -156,7 +156,7 @@ public enum Cause {
     DATABASE_LOCKED(
             ProblemCode.DATABASE_LOCKED,
             "The database is locked, or is still being opened",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "db file is flocked|file already locked"),
 
     /**
@@ -166,25 +166,25 @@ public enum Cause {
     OUT_OF_MEMORY(
             ProblemCode.OUT_OF_MEMORY,
             "etcd is killed or runs out of memory",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "out of memory|cannot allocate memory|exitCode=-1|state=signal: killed"),
     /** etcd 3.5.35, wal/wal.go and etcdserver/raft.go. */
     DISK_SLOW(
             ProblemCode.DISK_SLOW,
             "The volume is too slow",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "slow fdatasync|overloaded likely from slow disk"),
     /** The error codes of EC2 and S3, in etcd-manager's log. */
     NODE_DENIED(
             ProblemCode.NODE_DENIED,
             "AWS denies a call of etcd-manager",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             "UnauthorizedOperation|AccessDenied"),
     /** etcd keeps exiting, and the node cannot check its files. */
     FILES_UNCHECKED(
             ProblemCode.FILES_UNCHECKED,
             "etcd keeps exiting, and its files could not be checked",
-            "restore-troubleshooting.md, etcd does not start",
+            "do-not-restore.md, etcd does not start",
             ""),
     UNKNOWN(
             ProblemCode.CAUSE_UNKNOWN,

@@ -22,7 +22,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A member's volume that cannot be used, and what may help. */
+/**
+ * A member's volume that cannot be used, and what may help.
+ *
+ * <p>While a volume hangs, nothing else is repaired until its node is stopped. On Xen instances, a
+ * volume is tested for I/O failures only while it is mounted. On nodes with uutils, such as Ubuntu
+ * 26.04, the test read can need python3. An unmount can restart the node's other members, so main
+ * is repaired first.
+ */
 public record FailedVolume(String etcd, String member, Volume volume, Observation now) {
     /** A volume on another machine is left to the operator. */
     public static List<FailedVolume> in(Observation now) {

@@ -6,6 +6,10 @@ import java.util.Optional;
  * What a node found in the files of a member that does not serve. See {@code check_files} in {@code
  * runbooks/on-a-node.sh}.
  *
+ * <p>A member whose files are gone is replaced without a warning that they may have had later
+ * writes. If a node cannot read the files on a mounted volume, but neither a test read nor EC2
+ * shows a failure, recover changes nothing on any member.
+ *
  * @param reason empty if they are intact
  * @param applied the Raft index up to which the database has the log; empty if it is unknown
  * @param revision that etcd has reached on a copy of intact files

@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * What keeps a volume mounted on a node.
  *
+ * <p>If another container has the volume mounted and the node's umount lacks --namespace, the
+ * operator must restart that pod.
+ *
  * @param processes such as "4242 (bash)"
  * @param pods those in which the processes run
  */

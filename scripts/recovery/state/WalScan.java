@@ -6,6 +6,10 @@ import java.util.Optional;
 /**
  * The entries that a node has found in a member's WAL and database.
  *
+ * <p>The node checks the structure of a WAL, and not its checksums. One that was cut between two
+ * records, or whose end was zeroed, looks complete. A restore test accepts a truncated WAL too,
+ * because etcd itself truncates a torn one.
+ *
  * @param reason why it is not complete; otherwise empty
  */
 public record WalScan(Result result, List<LogEntry> entries, String reason) {

@@ -286,7 +286,7 @@ public record Advice(
                 report.next(read("restore-troubleshooting.md", "A node does not launch"));
             }
             case NO_SNAPSHOT -> report.next(listing());
-            case QUOTA_TOO_SMALL -> report.next(read("quota-exceeded.md", "Raise the quota"));
+            case QUOTA_TOO_SMALL -> report.next(read("do-not-restore.md", "Raise the quota"));
             case ETCD_SILENT, CHECK_FAILED -> {
                 report.next(afterDiagnosis());
                 suggestOtherTargets();
@@ -410,7 +410,7 @@ public record Advice(
     }
 
     private void suggestCopies() {
-        report.next(read("restore-troubleshooting.md", "Copies of several histories"));
+        report.next(read("restore-troubleshooting.md", "Choose which data to keep"));
         for (Selection selection : run.plan().strategy().selections()) {
             for (DataCopy copy : selection.ranking().choices()) {
                 offer(
@@ -492,7 +492,7 @@ public record Advice(
         if (!run.record().hasChangedVolumes()) {
             return;
         }
-        report.next(read("roll-back-a-restore.md", "Procedure"));
+        report.next(read("undo-a-recovery.md", "Roll back restored volumes"));
         Restores restores = Ledger.of(run.now().facts(), cluster()).restores();
         Instant since = run.record().startedAt().minus(CLOCK_SKEW);
         for (String name : restores.standing()) {
@@ -529,7 +529,7 @@ public record Advice(
         if (run.plan().refusal().isPresent()) {
             return run.plan().strategy().selections().isEmpty()
                     ? listing()
-                    : read("restore-troubleshooting.md", "A switch is refused");
+                    : read("restore-troubleshooting.md", "A check fails before the restore");
         }
         return run.isApplying() || run.plan().hasWork()
                 ? again

@@ -93,7 +93,7 @@ record CopiesView(RecoveryPlan plan) {
             return "";
         }
         if (ranking.isAbandoned(copy)) {
-            return copy.isRolledBack() ? "rolled back" : "earlier history";
+            return copy.isRolledBack() ? "rolled back" : "replaced data";
         }
         boolean isUnreadable = ranking.isCurrent(copy) && copy.position().isEmpty();
         return isUnreadable ? "unreadable" : standing(copy, ranking).replace('_', ' ');
