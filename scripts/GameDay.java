@@ -104,7 +104,7 @@ public final class GameDay extends ReportingCommand {
         ops.report().where("", Worlds.REGION, Worlds.CLUSTER);
         day = new Day(scenario, nodes.etcdManager(), nodes.etcdVersion(), ops::say, ops.stop()::isAsked);
         Path launcher = Day.launcher(ops.console().env()).orElseThrow(() -> new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_CLONE,
-                "game-day needs a clone of etcd-ops, but ./jbang was not found in this directory or its parents",
+                "game-day needs a clone or a package of etcd-ops, but ./jbang was not found in this directory or its parents",
                 "cd CLONE && ./jbang game-day"));
         day.lacks().ifPresent(what -> {
             throw new Foreseen(Outcome.UNKNOWN, ProblemCode.NO_ETCD, what, again);

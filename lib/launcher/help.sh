@@ -6,7 +6,7 @@ OF_JBANG=' alias app build cache catalog completion config deps edit export info
 
 list_commands() { # and the cache
     printf 'etcd-ops commands:\n'
-    each_command show
+    each_command show_in_group
     printf '\nHelp for a command: %s COMMAND --help\n' "$(shown)"
     printf 'Other arguments are passed to JBang. Help for JBang: %s run --help\n\n' "$(shown)"
     found=''
@@ -35,6 +35,11 @@ each_command() { # what to do with each name and description. A package has no t
                 ;;
         esac
     done <"$COMMANDS"
+}
+
+show_in_group() { # name, description. The catalog has the simulator and the tests last.
+    [ "$1" != practice-cloud ] || printf '\nThe simulator and the tests, which need no AWS account:\n'
+    show "$@"
 }
 
 # Wraps at 80 columns in the shell, because a minimal image has no awk.

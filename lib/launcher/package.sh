@@ -26,7 +26,7 @@ package() { # file, or - for stdout, or folder. Two runs over the same sources m
     unlock
     [ $code = 0 ] || exit $code
     [ "$tarball" != - ] || return 0
-    [ -z "$tarball" ] || printf 'Packaged the commands in %s.\nTo run one: tar xzf %s && etcd-ops/verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
+    [ -z "$tarball" ] || printf 'Packaged the commands in %s.\nTo run one: tar xzf %s && etcd-ops/etcd-ops verify-quorum-volumes\n' "$tarball" "$(quote "$tarball")"
     [ -z "$catalog" ] || printf 'Wrote a catalog for a web server or S3 bucket: %s/\nPublish each release under its own URL.\nTo use it: jbang catalog add --global --force --name ops %s\n' \
         "$catalog" "$(quote "$catalog/jbang-catalog.json")"
 }
@@ -39,7 +39,8 @@ copy_manual() { # from, to. The contributors' pages are included, because the ma
     done
 }
 
-write_archive() { # file, or -. Each command is a link beside the launcher.
+write_archive() { # file, or -. etcd-ops and each command are links to the launcher.
+    ln -s jbang "$folder/etcd-ops" && touch -h -t 198001010000 "$folder/etcd-ops"
     sed -n 's/^    "\([a-z-]*\)": {$/\1/p' "$COMMANDS" | while IFS= read -r each; do
         find_script "$each"
         case $script in scripts/*) ln -s jbang "$folder/$each" && touch -h -t 198001010000 "$folder/$each" ;; esac

@@ -219,4 +219,15 @@ class LauncherHelpTest {
         assertEquals("--plan none\n", ended.out());
         assertTrue(ended.err().startsWith("./jbang is missing or empty"), ended.err());
     }
+
+    @Test
+    void the_simulator_and_the_tests_are_listed_below_the_real_commands() throws Exception {
+        String list = Processes.run(Checkout.root(), "./jbang").out();
+
+        String group = list.split("need no AWS account:\n")[1].split("\n\n")[0];
+
+        assertEquals(
+                List.of("practice-cloud", "game-day", "test"),
+                group.lines().map(line -> line.split(" ")[2]).filter(it -> !it.isEmpty()).toList());
+    }
 }

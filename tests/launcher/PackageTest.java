@@ -72,6 +72,20 @@ class PackageTest {
         assertEquals("first\n", at.run(stub).out(), "no cache can be written");
     }
 
+    @Test
+    void the_program_etcd_ops_works_through_a_link_on_the_path() throws Exception {
+        assertEquals(0, at.jbang("package", "ops.tar.gz").code());
+        LauncherFixture.delete(at.clone);
+        String install = "tar xzf ops.tar.gz && ln -s \"$PWD/etcd-ops/etcd-ops\" \"$0\"";
+        assertEquals(0, at.run("sh", "-c", install, at.bin.toString()).code());
+
+        Processes.Ended ran = at.run("sh", "-c", "cd / && etcd-ops stub 'a b'");
+        Processes.Ended listed = at.run("sh", "-c", "cd / && etcd-ops");
+
+        assertEquals("first[a b]\n", ran.out(), ran.err());
+        assertTrue(listed.out().contains("/etcd-ops COMMAND --help"), listed.out());
+    }
+
     /**
      * The machine has JBang and a Java, but no compiler is asked and no Maven repository is there.
      */
