@@ -94,8 +94,8 @@ public final class CopySnapshots extends ReportingCommand {
             paramLabel = "ID",
             converter = TextForm.SetName.class,
             description =
-                    "the snapshot set to copy (default: the latest restorable one, unless an incomplete one with a quorum of main "
-                            + "is over 6 hours newer)")
+                    "the snapshot set to copy (default: the latest restorable one, or an incomplete one if that has a quorum of main "
+                            + "and is over 6 hours newer)")
     private String set;
 
     @Option(

@@ -96,7 +96,7 @@ public final class FixTags extends ReportingCommand {
             paramLabel = "ID",
             converter = TextForm.VolumeId.class,
             description =
-                    "repair only this volume, and treat it as belonging to --member (not verified); requires one --etcd")
+                    "repair only this volume, and treat it as belonging to --member (not verified); requires one --etcd, except with --retire")
     private String volume;
 
     @Option(

@@ -140,8 +140,8 @@ public final class PruneSnapshots extends ReportingCommand {
     @Option(
             names = "--only-copies",
             description =
-                    "delete only copies from another region or account, and refuse if the cluster runs here (default: only if it "
-                            + "has not run here, and its latest snapshot is a copy)")
+                    "delete only copies from another region or account, and refuse if the cluster runs here (default: on if the cluster "
+                            + "has never run here, and its latest snapshot is a copy)")
     private boolean onlyCopies;
 
     @Option(

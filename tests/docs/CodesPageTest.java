@@ -29,11 +29,14 @@ class CodesPageTest {
             The commands and their [report](report.md) use these codes. Any other code in
             `problems` is an AWS error or a network failure. The first two sections have the
             codes that can fail a check or refuse a change. [The last](#warnings-and-notes) has
-            those that only inform you.
+            those that are never errors. Read them anyway: some name data that you would lose, and
+            `recover` then asks for your confirmation.
 
             A *snapshot set* is one snapshot of every etcd volume, taken together. *Discovery tags*
             are the tags by which nodes find a volume. A volume is *retired* if those are stashed
-            under other keys. The *WAL* is etcd's write-ahead log.
+            under other keys. The *WAL* is etcd's write-ahead log. A *surviving* volume
+            or member is one that is intact after quorum was lost. The *backup store* is the folder
+            in kops' state store that has etcd-manager's backups and control files.
 
             ## Reasons
 
@@ -43,7 +46,7 @@ class CodesPageTest {
 
     private static final String FAILURES = "\n## Failures and refusals\n";
 
-    /** The problems that never fail a check or refuse a change. */
+    /** The problems that are never errors. */
     private static final List<ProblemCode> ADVISORY =
             Stream.of(
                             """

@@ -49,7 +49,8 @@ class RunbookFormTest {
     private static final Pattern OURS = Pattern.compile("\\./jbang ([a-z-]+)([^\n`|]*)");
     private static final Pattern CODE = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
     private static final Pattern CITATION = Pattern.compile("runbooks/([\\w.-]+\\.md)(?:, ([A-Z][^\"\n]*))?");
-    private static final Pattern QUESTION = Pattern.compile("\"([\\w.-]+\\.md)\",\\s+\"([^\"]+)\"");
+    /** A page without its folder, and a heading in the same string or in the next one. */
+    private static final Pattern SECTION = Pattern.compile("\"([\\w.-]+\\.md)(?:\",\\s+\"|, )([^\"]+)\"");
 
     static Stream<RunbookPage> pages() {
         return RunbookPage.all().filter(page -> page.name().startsWith("runbooks/"));
@@ -111,14 +112,14 @@ class RunbookFormTest {
             try (Stream<Path> files = Files.walk(Checkout.root().resolve(folder))) {
                 files.filter(file -> file.toString().matches(".*\\.(java|sh)")).map(RepositoryTest::read)
                         .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
-                        .forEach(source -> CITATION.matcher(source).results().forEach(citations::add));
+                        .map(source -> source.replace("DoubtView.RESET_RUNBOOK", "\"cluster-reset.md\"")
+                                .replace("troubleshooting(\"", "\"restore-troubleshooting.md\", \""))
+                        .flatMap(source -> Stream.of(CITATION, SECTION).flatMap(form -> form.matcher(source).results()))
+                        .forEach(citations::add);
             }
         }
-        List<MatchResult> questions = QUESTION.matcher(RepositoryTest.read(Checkout.root().resolve("lib/steps/Section.java")))
-                .results().toList();
-        assertFalse(citations.isEmpty() || questions.isEmpty());
-        assertEquals(List.of(), Stream.concat(citations.stream(), questions.stream()).filter(cited -> !exists(cited))
-                .map(MatchResult::group).toList());
+        assertFalse(citations.isEmpty());
+        assertEquals(List.of(), citations.stream().filter(cited -> !exists(cited)).map(MatchResult::group).toList());
     }
 
     /** A message may continue after the heading. */

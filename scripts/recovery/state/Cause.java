@@ -189,7 +189,7 @@ public enum Cause {
     UNKNOWN(
             ProblemCode.CAUSE_UNKNOWN,
             "The member does not respond, and the cause is unknown",
-            "README.md, Rule out other causes",
+            "do-not-restore.md, Rule out other causes",
             "");
 
     private final ProblemCode code;

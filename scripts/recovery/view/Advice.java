@@ -356,7 +356,7 @@ public record Advice(
             report.next(read(DoubtView.RESET_RUNBOOK, "Procedure"));
         } else {
             report.next(listing());
-            report.next(read(DoubtView.RESET_RUNBOOK, "Without a trashcan"));
+            report.next(read(DoubtView.RESET_RUNBOOK, "If the old data is not on the volumes"));
             for (String copy :
                     doubts.stream().flatMap(each -> each.olderCopies().stream()).toList()) {
                 offer(
@@ -533,7 +533,7 @@ public record Advice(
         }
         return run.isApplying() || run.plan().hasWork()
                 ? again
-                : read("README.md", "Rule out other causes");
+                : read("do-not-restore.md", "Rule out other causes");
     }
 
     private String remedy(Check failed) {
