@@ -128,7 +128,7 @@ public enum ProblemCode implements ReportCode {
     BACKUPS_ARCHIVED("older S3 backups are in Glacier, which etcd-manager cannot read; restoring one moves every"
                     + " member's data aside, then fails", "exclude the backups from the bucket's lifecycle rule"),
     COMMAND_WAITING("a restore command is pending in etcd-manager's backup store and would overwrite restored data",
-            "delete it with etcd stopped, because it may have started: sh runbooks/commands.sh cancel_restore BACKUP"),
+            "the restore may have begun, so do not delete the command by hand. This stops etcd and cancels it: sh runbooks/commands.sh cancel_restore BACKUP"),
     OTHER_VERSION("the restored data's etcd version differs from etcd-manager's spec",
             "keep the configured version (see runbooks/manual-restore.md, After an etcd upgrade)"),
     BACKUPS("this describes what etcd-manager's backup store contains", ""),

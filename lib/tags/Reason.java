@@ -202,7 +202,7 @@ public record Reason(Code code, String key) implements ReportCode, Comparable<Re
                 Tags.NO_HELP,
                 "the volume belongs to a removed member and is not usable",
                 "once kops get cluster -o yaml no longer lists the member, run aws ec2"
-                        + " delete-volume; until then, a new node in its zone may attach it"),
+                        + " delete-volume, because a new node in its zone may attach it"),
         UNTAGGED(
                 Counts.NOT_ONCE_RESTARTED,
                 Data.UNCLEAR,
