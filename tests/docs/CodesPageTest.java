@@ -37,6 +37,8 @@ class CodesPageTest {
             under other keys. The *WAL* is etcd's write-ahead log. A *surviving* volume
             or member is one that is intact after quorum was lost. The *backup store* is the folder
             in kops' state store that has etcd-manager's backups and control files.
+            A *recovery point* is a snapshot set or an S3 backup. A *restore test* (`--start`)
+            starts a private etcd from one. The *evidence folder* is `~/incident-DATE`.
 
             ## Reasons
 
