@@ -167,7 +167,7 @@ class LivesTest {
                     1128128 | decision | a mistyped survivor was left in another zone
                     1119594 | home     | a copy is older than a snapshot of its original
                     1128604 | home     | only the data shows volumes that snapshot-all does not see
-                    1127846 | decision | a volume that was made empty has lost a tag
+                    1127846 | home     | a volume that was made empty has lost a tag
                     1029241 | decision | a stopped node holds newer data than the volume with the tags
                     1121449 | decision | a restore from S3 took the volume of a removed member
                     2460    | decision | a quorum serves, and its tags say that it is lost
