@@ -164,6 +164,8 @@ abstract class EtcdManagerNodes {
                 "etcd-manager of events has ended",
                 () -> !on(A, "ps ax").contains("--cluster-name=etcd-events"));
         assertEquals("", on(A, "sudo umount /mnt/master-" + volume));
+        // If another test has restarted main's container, that has a copy of the mount.
+        assertEquals("", on(A, "sudo pkill -f 'cluster-name=etc[d]( |$)'"));
         try (Ec2Client ec2 =
                 Ec2Client.builder()
                         .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -180,10 +182,13 @@ abstract class EtcdManagerNodes {
         assertFalse(on(A, "ls /dev/disk/by-id").contains(volume.replace("-", "")));
         assertEquals("", on(A, "sudo mv /root/etcd-events-*.manifest /etc/kubernetes/manifests"));
         until(
-                "the member serves again",
+                "both members serve again",
                 () ->
                         cluster.orElseThrow()
-                                .serve(Worlds.CLUSTER, List.of("etcd-events-a"), Duration.ZERO));
+                                .serve(
+                                        Worlds.CLUSTER,
+                                        List.of("etcd-a", "etcd-events-a"),
+                                        Duration.ZERO));
     }
 
     private interface Condition {
