@@ -90,7 +90,7 @@ class JudgedTest {
     @Test
     void a_damaged_copy_is_kept_until_a_quorum_serves_without_it() {
         Judged last = Judged.of("main", List.of(snapshot("a@5!damaged", List.of())));
-        assertEquals(List.of("keep it until a quorum is up without it, then give its member an empty volume"),
+        assertEquals(List.of("do not delete the damaged data. Once the other members have a quorum, give this member an empty volume"),
                 InspectionReport.problems(List.of(last)).stream().map(Problem::hint).toList());
     }
 
